@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, declared_operators, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
@@ -90,10 +90,11 @@ class ActionModule(Operation):
         if state["problem"]:
             again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}{recorded}"}
+        declared = declared_operators.by_name(self.optional_variable("vault_cluster_operators"), "name")
         message = (
             lost_secrets.outcome(state)
             if state["done"]
-            else lost_secrets.missing(state, in_backup.keys, options["playbook"])
+            else lost_secrets.missing(state, in_backup.keys, options["playbook"], declared)
         )
         if not shares and not state["done"]:
             message = f"{lost_secrets.no_share(in_backup.keys)} {message}"

@@ -7,7 +7,12 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
+    arguments,
+    declared_operators,
+    recovery_guard,
+    specs,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import abandoned_data, other_keys, unseal
@@ -56,6 +61,7 @@ class ActionModule(Operation):
             withheld={} if options["allow_abandoned_data"] else abandoned_data.objections(states, roles),
             other_sets=other_keys.OtherSets.find(bundle, Path(options["bundle_file"]).expanduser(), self._node_bundles()),
             selected=options["selected"],
+            declared=declared_operators.by_name(self.optional_variable("vault_cluster_operators"), "name"),
             must_not_join=self._join_objections(options, states, roles),
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}

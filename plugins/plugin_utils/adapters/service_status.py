@@ -210,6 +210,8 @@ def service_status(
         **_inventory_facts(nodes),
         **_clock_facts(nodes),
     )
+    if bundle:
+        findings += keys.spare_share(bundle.threshold, bundle.keys.shares_of_operators)
     if bundle and (declared := _share_holders(nodes[0])):
         findings += keys.former_holders(bundle.keys.operator_keys, declared, outdated_checkout=bool(facts.outdated_checkout))
     status = status_of(states, bundle.root_token if bundle else None, findings, facts)

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.errors import PgpError, SecretKeyError, SecretsError
+from ...module_utils.health.checks.keys import spare_share
 from ...module_utils.node import damage
 from ..api.api import Api, Health, in_parallel
 from ..api.nodes import NodeState, mixed_products, observe_nodes
@@ -104,7 +105,7 @@ def check_shares(operators: list[Operator], threshold: int) -> list[str]:
 def check_spare_share(operators: list[Operator], threshold: int) -> list[str]:
     """Return a problem if the cluster could not be unsealed without one of the operators. Arguments: `check_shares`."""
     shares = [operator.shares for operator in operators]
-    if not sum(shares) - max(shares, default=0) < threshold <= sum(shares):
+    if threshold > sum(shares) or not spare_share(threshold, shares):
         return []
     return [
         f"With the default threshold, a node needs {threshold} of {sum(shares)} shares, so one lost PGP key would make all "

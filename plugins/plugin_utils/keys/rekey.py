@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ...module_utils.errors import WRONG_BUNDLE, BundleError, CeremonyError, SecretsError
+from ...module_utils.health.checks.keys import spare_share
 from ...module_utils.products import AUDIT_LOG, Product
 from ..api import session
 from ..api.api import Api
@@ -515,13 +516,15 @@ class _Run:
         self.result.messages.append(
             f"The new shares are valid: {new.threshold} of {len(new.shares)} unseal the cluster from now on."
         )
+        self.result.messages += [f"WARNING: {each.what}" for each in spare_share(new.threshold, new.shares_of_operators)]
         if old.operator_keys != new.operator_keys:
             self.result.messages += self.request.recipients_advice
         self.result.messages += node_holders.after_rekey(old, new)
         self.result.messages += [*messages, *warnings]
 
     def _report_missing(self, keys: KeySet, own: OperatorShares, number: int, subject: str) -> None:
-        others = [name for name in keys.operators if name not in own.operators]
+        declared = [operator.name for operator in self.request.operators]
+        others = [name for name in keys.operators_to_ask(declared) if name not in own.operators]
         message = f"{subject} needs {number} more share{'s' if number > 1 else ''} of {keys.threshold}"
         who = " or ".join(others) or "nobody"
         hint = "" if own.operators else f" {MISSING_KEY_HINT}"

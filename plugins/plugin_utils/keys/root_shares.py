@@ -6,7 +6,7 @@ can continue.
 
 import base64
 import datetime
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -16,7 +16,7 @@ from ...module_utils.node.root_record import DISCARD, PLAYBOOK, Record, format_t
 from .bundle import Bundle, shares_of
 from .pgp import VERSION_5_PROBLEM, Keyrings, PublicKey, load_public_key
 from .preflight import Operator
-from .shares import Share
+from .shares import KeySet, Share
 
 
 def continue_attempt(
@@ -45,11 +45,12 @@ def continue_attempt(
     """
     operator, now = options["operator"], options["now"]
     key = recipient_key(operator, operators, bundle)
+    declared = [each.name for each in operators]
     previous = newest(options["records"])
     record = next_record(previous, Record(operator, key.fingerprint, bundle.bundle_id, since=now, written=now))
     messages = [unused_token_message(previous)] if previous is not None and previous.message and not record.message else []
     if record.message or check_mode:
-        return task_result(record, bundle, changed=check_mode, messages=messages)
+        return task_result(record, bundle, declared, changed=check_mode, messages=messages)
     keyrings = Keyrings.open(options["gnupg_homes"])
     response = run_on_node(
         {
@@ -64,16 +65,18 @@ def continue_attempt(
     if response.get("failed") or "nonce" not in response:
         return response
     record = updated_record(record, response)
-    return task_result(record, bundle, changed=bool(response["changed"]), messages=messages + response["messages"])
+    return task_result(record, bundle, declared, changed=bool(response["changed"]), messages=messages + response["messages"])
 
 
-def task_result(record: Record, bundle: Bundle, *, changed: bool, messages: list[str]) -> dict[str, Any]:
+def task_result(
+    record: Record, bundle: Bundle, declared: Collection[str], *, changed: bool, messages: list[str]
+) -> dict[str, Any]:
     """Return the Ansible task result of the operation generate_root."""
     return {
         "changed": changed,
         "record": record.render(),
         "complete": bool(record.message),
-        "missing": "" if record.message else missing_message(bundle, record),
+        "missing": "" if record.message else missing_message(bundle, record, declared),
         "messages": messages,
     }
 
@@ -194,12 +197,13 @@ def updated_record(record: Record, response: Mapping[str, Any]) -> Record:
     )
 
 
-def missing_message(bundle: Bundle, record: Record) -> str:
-    """Return how many shares are missing, and who must run the playbook next."""
+def missing_message(bundle: Bundle, record: Record, declared: Collection[str] = ()) -> str:
+    """Return how many shares are missing, and who must run the playbook next. `declared` are the inventory's operators."""
     missing = bundle.threshold - len(record.given)
     left = [share for share in bundle.shares if share.index not in record.given and not share.of_node]
-    others = list(dict.fromkeys(share.operator for share in left if share.fingerprint != record.fingerprint))
     own = sum(share.fingerprint == record.fingerprint for share in left)
+    of_others = tuple(share for share in left if share.fingerprint != record.fingerprint)
+    others = KeySet(missing - own, of_others).operators_to_ask(declared)
     progress = f"The attempt for {record.operator} has {len(record.given)} of {bundle.threshold} shares"
     command = f"{PLAYBOOK} with -e operator={record.operator}"
     if missing <= own:

@@ -10,7 +10,7 @@ import base64
 import binascii
 import hashlib
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
@@ -78,6 +78,20 @@ class KeySet:
     def operators(self) -> list[str]:
         """The operators who hold shares, in order and without duplicates."""
         return list(dict.fromkeys(share.operator for share in self.shares if not share.of_node))
+
+    def operators_to_ask(self, declared: Collection[str]) -> list[str]:
+        """Return the operators whom a message asks for a share. A removed one is named only if the others have too few.
+
+        Args:
+            declared: the operators of the inventory.
+        """
+        enough = sum(share.operator in declared for share in self.shares) >= self.threshold
+        return [name for name in self.operators if name in declared or not enough]
+
+    @property
+    def shares_of_operators(self) -> list[int]:
+        """The number of shares of each operator."""
+        return [sum(share.operator == name for share in self.shares) for name in self.operators]
 
     @property
     def operator_keys(self) -> dict[str, str]:

@@ -64,6 +64,7 @@ def run(
     withheld: Mapping[str, str] | None = None,
     other_sets: OtherSets | None = None,
     selected: bool = False,
+    declared: Collection[str] = (),
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
 
@@ -82,6 +83,7 @@ def run(
         withheld: node → why it gets no share, although its server works.
         other_sets: other keys of this cluster. They are named if a node rejects a full set of shares.
         selected: an operator has selected the keys of `bundle`, so an unseal attempt may still have shares of other keys.
+        declared: the operators of the inventory.
 
     Raises:
         CeremonyError: no node is initialised, or none responds.
@@ -97,6 +99,7 @@ def run(
     }
     this_run = _Run(apis, bundle, shares, timeouts, results, must_not_join=must_not_join or {})
     this_run.other_sets = other_sets or OtherSets()
+    this_run.declared = declared
     this_run.is_guess = not selected and not any(state.role in ("active", "standby") for state in states)
     refused = {**(withheld or {}), **refused}
     for name in [state.name for state in states if state.sealed and state.name in sealed_themselves]:
@@ -152,6 +155,7 @@ class _Run:
     shares_of_keys: dict[KeySet, OperatorShares] = field(default_factory=dict)
     must_not_join: Mapping[str, str] = field(default_factory=dict)
     other_sets: OtherSets = field(default_factory=OtherSets)
+    declared: Collection[str] = ()
     is_guess: bool = False  # no operator has selected the keys, and no node is unsealed
 
     def unseal(self) -> None:
@@ -224,7 +228,7 @@ class _Run:
     def _missing_message(self, node: NodeResult) -> str:
         keys = node.keys or self.bundle.candidates(node.state.name)[0]
         present = self._shares_of(keys).operators
-        others = [name for name in keys.operators if name not in present]
+        others = [name for name in keys.operators_to_ask(self.declared) if name not in present]
         node.holders = others
         name = node.state.name
         if not node.state.initialized and not any(each.state.role == "active" for each in self.results.values()):

@@ -99,16 +99,19 @@ def writer(server: Server, folder: str, suffix: str = "") -> Iterator[dict[str, 
         yield login
 
 
-def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
+def missing(state: Mapping[str, Any], keys: KeySet, playbook: str, declared: Collection[str] = ()) -> str:
     """Return how many shares are missing, and who must run the playbook next.
 
     Args:
         state: response of the program that has the backup open.
         keys: the shares of the backup.
         playbook: the playbook that the other operators must run.
+        declared: the operators of the inventory.
     """
     number = state["threshold"] - len(state["given"])
-    others = KeySet(keys.threshold, tuple(share for share in keys.shares if share.index not in state["given"])).operators
+    others = KeySet(number, tuple(each for each in keys.shares if each.index not in state["given"])).operators_to_ask(
+        declared
+    )
     return (
         f"The backup {state['backup']} needs {number} more share{'' if number == 1 else 's'} of {state['threshold']}: "
         f"{' or '.join(others)} can supply {'it' if number == 1 else 'them'} by running {playbook} within a day."

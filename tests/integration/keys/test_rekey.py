@@ -266,6 +266,18 @@ def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     rekey.run("alice", "carol")
 
 
+def test_a_removed_operator_is_not_asked_and_the_missing_spare_share_is_a_warning(rekey: Rekey) -> None:
+    rekey.operators = [each for each in rekey.operators if each["name"] != "alice"]
+    standby = rekey.cluster[next(name for name in rekey.names if name != rekey.leader())]
+    standby.restart()
+    declared = {"vault_cluster_operators": rekey.operators}
+
+    assert "of 2: carol can supply it" in " ".join(rekey.ceremony.unseal("bob", task_vars=declared).succeeded()["messages"])
+    rekey.ceremony.unseal("carol").succeeded()
+    assert "The rekey needs 1 more share of 2: carol can supply it" in rekey.run("bob")
+    assert "WARNING: A node needs 2 of the operators' 2 shares" in rekey.run("bob", "carol")
+
+
 def test_a_wrong_share_is_removed(rekey: Rekey) -> None:
     leader = rekey.client(rekey.leader())
     rekey.run("alice", steps=STEPS[:1], anew=True)

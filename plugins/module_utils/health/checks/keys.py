@@ -57,6 +57,10 @@ FORMER_HOLDER = Check("FormerShareHolder", WARNING, SERVICE, pages.REKEY,
     "A valid share belongs to an operator who is not in `vault_cluster_operators`, or to a PGP key that was replaced.",
     "Update your checkout. If the operator or the key is still missing there, run `egi.secrets.operate.rekey`.",
     why_not_local=CONTROLLER)
+NO_SPARE_SHARE = Check("NoSpareShare", WARNING, SERVICE, pages.REKEY,
+    "If one operator loses their PGP key, the others have too few shares to unseal a node or to open a backup.",
+    "Add an operator, and run `egi.secrets.operate.rekey`. To accept the risk for some time, mute this warning.",
+    why_not_local=CONTROLLER)
 # fmt: on
 
 
@@ -107,6 +111,22 @@ def former_holders(
             found.append(f"The pgp_key_file of {name} has another key, but the key {key} has a share that unseals.")
     advice = UPDATE_CHECKOUT if outdated_checkout else "Run egi.secrets.operate.rekey with the newest inventory."
     return [FORMER_HOLDER.found(" ".join([*found, advice]))] if found else []
+
+
+def spare_share(threshold: int, shares: Sequence[int]) -> list[Finding]:
+    """Return a finding if the cluster could not be unsealed without one of the operators.
+
+    Args:
+        threshold: number of shares that unseal a node.
+        shares: the number of shares of each operator. Those of nodes do not count, because they open no backup.
+    """
+    if sum(shares) - max(shares, default=0) >= threshold:
+        return []
+    message = (
+        f"A node needs {threshold} of the operators' {sum(shares)} shares, so one lost PGP key would make all data "
+        "unreadable. Add an operator, and run egi.secrets.operate.rekey."
+    )
+    return [NO_SPARE_SHARE.found(message)]
 
 
 def bundle_in(text: str) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The status reports a valid share whose holder, or whose PGP key, the inventory lacks."""
+"""The status reports a valid share whose holder, or whose PGP key, the inventory lacks, and the lack of a spare share."""
 
 import base64
 
@@ -27,9 +27,9 @@ def keys(tmp_path_factory):
         home.destroy()
 
 
-def status(keys, declared, muted=(), **variables):
-    """Return the status while Alice, Bob, Carol and a node have shares. `declared` is operator → the owner of their key."""
-    holders = {name: keys[name][0] for name in ("alice", "bob", "carol")} | {f"node:{NODES[0]}": "F" * 40}
+def status(keys, declared, muted=(), holders=("alice", "bob", "carol"), **variables):
+    """Return the status while `holders` and a node have shares. `declared` is operator → the owner of their key."""
+    holders = {name: keys[name][0] for name in holders} | {f"node:{NODES[0]}": "F" * 40}
     shares = tuple(Share(index, *holder, MESSAGE) for index, holder in enumerate(holders.items(), 1))
     token = RootToken("alice", holders["alice"], MESSAGE, "2027-01-02T00:00:00Z")
     member = {"member": {"bundle": Bundle("test", "2027-01-01T00:00:00Z", 2, shares, token).render()}}
@@ -80,3 +80,15 @@ def test_the_warning_can_be_muted(keys):
     found = status(keys, {"alice": "alice", "bob": "bob"}, muted)
 
     assert (found.verdict, [finding.check.name for finding, _ in found.muted]) == ("ok", [CHECK])
+
+
+def test_two_of_two_shares_are_a_warning_that_can_be_muted(keys):
+    """The share of the node does not count."""
+    two = {"alice": "alice", "bob": "bob"}
+    muted, _ = mutes.read([{"check": "NoSpareShare", "until": "2027-01-30", "reason": "Dan starts soon"}], {}, NOW)
+
+    (finding,) = status(keys, two, holders=two).todo
+
+    assert (finding.check.name, finding.check.severity) == ("NoSpareShare", "warning")
+    assert finding.what == Mentions("2 of the operators' 2 shares", "one lost PGP key", "Add an operator")
+    assert status(keys, two, muted, holders=two).verdict == "ok"

@@ -107,3 +107,12 @@ def test_the_preflight_validates_auto_unseal_settings(variables, expected):
     problems = templar.evaluate_expression(trust_as_template("__auto_unseal_problems"))
 
     assert [expected in problem for problem in problems] == ([True] if expected else [])
+
+
+@pytest.mark.parametrize(("declared", "named"), [(["alice", "carol"], "carol"), (["alice"], "bob or carol")])
+def test_messages_name_a_removed_operator_only_if_no_other_can_supply_the_share(declared, named):
+    record = SimpleNamespace(given=(), fingerprint=BUNDLE.shares[0].fingerprint, operator="alice")
+    state = {"threshold": 2, "given": [1], "backup": "b"}
+
+    assert f": {named} can supply" in root_shares.missing_message(BUNDLE, record, declared)
+    assert f": {named} can supply" in lost_secrets.missing(state, BUNDLE.keys, "", declared)
