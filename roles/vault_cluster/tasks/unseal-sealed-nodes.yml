@@ -24,6 +24,17 @@
     - not __vault_cluster_view.all_unsealed
   failed_when: vault_cluster_unseal is failed and not vault_cluster_unseal.blocked | default([])
 
+# restore_cluster says this itself, with the time of the backup.
+- name: Say that the restored data is in use
+  egi.secrets.show:
+    msg: >-
+      WARNING: users work with the restored data from now on. Repeat the revocations that are newer than the backup NOW: blocked and
+      removed users, removed logins, and replaced credentials. See docs/runbooks/restore-cluster.md#repeat-later-revocations.
+  when:
+    - vault_server_state.restore | default(none) is not none and not vault_server_state.restore.abandoned
+    - __vault_cluster_node_sealed and vault_node_id in __vault_cluster_view.unsealed
+    - not __vault_cluster_in_restore | default(false)
+
 - name: Restart joining nodes that a wrong share has blocked
   ansible.builtin.include_tasks: restart-blocked.yml
   vars:

@@ -491,7 +491,8 @@ def _obstacle(s: Situation) -> str:
             else f"the DynDNS server told the checker at {lease.value.holder} that the domain is locked"
         )
     if sum(s.now - sent < RATE_WINDOW for sent in memory.sends) >= s.rules.max_sends:
-        return f"{s.rules.max_sends} updates were sent within {RATE_WINDOW / 60:g} minutes"
+        limit = f"{s.rules.max_sends} updates were tried within {RATE_WINDOW / 60:g} minutes, so the next one must wait"
+        return f"{memory.wait.rstrip('.')}. {limit}" if memory.wait else limit
     return ""
 
 

@@ -658,7 +658,14 @@ def test_the_lease_is_released_if_the_move_is_no_longer_needed() -> None:
     ("overrides", "why"),
     [
         ({"memory": moving(not_before=NOW + 1, wait="dnserr")}, "dnserr"),
-        ({"memory": moving(sends=tuple(NOW - n for n in range(10)))}, "10 updates were sent within 10 minutes"),
+        (
+            {"memory": moving(sends=tuple(NOW - n for n in range(10)))},
+            "10 updates were tried within 10 minutes, so the next one must wait",
+        ),
+        (
+            {"memory": moving(sends=tuple(NOW - n for n in range(10)), wait="Connection refused")},
+            "Connection refused. 10 updates were tried within 10 minutes, so the next one must wait",
+        ),
         (
             {"place": ONLY_SECONDARY},
             "the primary DNS server does not answer, so an update would lock the domain at the DynDNS server",
