@@ -17,7 +17,7 @@ from testkit.lab.elections import make_active
 from testkit.lab.faults import SEALED, SITES, Faults
 from testkit.lab.hosts import Lab, at_task, leaks
 from testkit.lab.operator_shell import paste
-from testkit.manual import Page
+from testkit.manual import Page, filled_in
 from testkit.waiting import wait_for
 
 NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
@@ -101,7 +101,8 @@ class Account:
         self._follow(OPERATORS.block("userdel"), exit_code)
 
     def _follow(self, recipe, exit_code):
-        run = paste(self.lab, recipe, self.keys)
+        on_nodes = filled_in(recipe, {"inventory all": "inventory vault"})  # the inventory has hosts that this lab lacks
+        run = paste(self.lab, on_nodes, self.keys)
         assert (run.returncode, "FAILED" in run.output) == (exit_code, False), run.output
 
     def ssh(self, node, key, command):
