@@ -7,7 +7,8 @@ vault:
     vault-ifca:
 # Hosts that are not members. To remove a site, move its host here, so that the playbook can stop its server.
 spare:
-# Optional hosts that only store backups. The members always store each other's backups.
+# Hosts at other sites that only store backups. The members always store each other's backups. Without such a host, or a copy on S3 or
+# SFTP, you lose all backups if you lose the members. See docs/backup.md.
 backup:
 # An optional host for Prometheus and Alertmanager, if you have no monitoring system. See docs/monitoring.md.
 monitoring:

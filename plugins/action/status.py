@@ -11,6 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     muted_warnings,
     notifications,
     part_reports,
+    redundancy,
     units_status,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
@@ -39,6 +40,7 @@ class ActionModule(Operation):
         status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted, ended)
         status.notes.extend(f"{problem} This mute is ignored." for problem in invalid)
         status.notes.extend(notifications.warnings(groups, hostvars))
+        status = redundancy.added_to(status, nodes, backups)
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = _newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))

@@ -104,6 +104,8 @@ class Controller:
             shutil.copy(file, self.service / "tls")
         shutil.copytree(self.lab.state / "pgp", self.service / "pgp", dirs_exist_ok=True)
         self.variables = yaml.safe_load((self.service / "inventory/group_vars/all.yml").read_text())
+        for name in ("endpoint_failover_dyndns_url", "endpoint_failover_dns_servers", "endpoint_secrets"):
+            del self.variables[name]  # as the example advises without a DynDNS service
         newest = self.home / "newest.json"
         newest.write_text(f'{{"tag_name": "v{TESTED}"}}')
         self.set(vault_version=TESTED, vault_newest_release_url=newest.as_uri())

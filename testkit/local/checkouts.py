@@ -45,6 +45,7 @@ class Repository:
         self.set(
             service_zone="invalid",
             endpoint_names=[{"name": "vault.invalid"}],
+            endpoint_failover_dyndns_url="",
             vault_config_issuer="https://checkin.invalid",
             vault_config_operators=[{"name": name, "subject": subject} for name, subject in subjects.items()],
             vault_config_client_ids=[CLIENT],

@@ -53,6 +53,7 @@ class Example:
         self.set(
             service_zone="invalid",
             endpoint_names=[{"name": "vault.invalid"}],
+            endpoint_failover_dyndns_url="",
             vault_config_issuer="https://checkin.invalid",
             vault_version=TESTED,
             vault_newest_release_url="",

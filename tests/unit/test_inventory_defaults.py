@@ -26,7 +26,7 @@ def value(inventory: Path | str, name: str, host: str = "vault-infn", **facts: A
 def test_the_example_requires_at_most_sixteen_variables() -> None:
     text = (ROOT / "example/inventory/group_vars/all.yml").read_text()
     ready = {"vault_server_source", "vault_newest_release_url"}  # the same for everybody
-    assert len(yaml.safe_load(text).keys() - ready) + text.count("\n# endpoint_") <= 16
+    assert len(yaml.safe_load(text).keys() - ready) <= 16
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,15 @@ endpoint_names:
     candidates: [infn, ifca]  # sites that the name may point to, in order of preference
   # - {name: secrets.example.org, alias_of: vault.example.org, port: 443}  # a CNAME
 
+# Automatic failover, which moves the generic names with a DynDNS service (see docs/dns.md). If you have no such service, remove these
+# three variables. You must then change the DNS records yourself when a site fails, and each restart of a node can cause downtime.
+endpoint_failover_dyndns_url: https://dyndns.example.org/nic/update  # EGI's service is https://nsupdate.fedcloud.eu/nic/update
+endpoint_failover_dns_servers: []  # all authoritative servers of the zones: dig +short NS example.org
+#  - {name: ns1, address: 192.0.2.53}
+endpoint_secrets: {}  # the host secret of each generic name, from the DynDNS service
+#  vault.example.org: !vault |  # ansible-vault encrypt_string --stdin-name vault.example.org
+#    $ANSIBLE_VAULT;1.1;AES256 …
+
 # Authentication with EGI Check-in. To register the OIDC clients, see docs/runbooks/stand-up.md.
 vault_config_issuer: https://aai.egi.eu/auth/realms/egi
 vault_config_client_ids: [token-portal, oidc-agent, mytoken]  # clients whose access tokens are accepted
@@ -37,12 +46,3 @@ monitoring_heartbeat_urls: {}
 
 # Allows .github/workflows/review.yml to post the plan of each pull request as a comment. See docs/runbooks/pull-request.md.
 # vault_config_review_repository_id: "123456789"
-
-# Automatic failover needs a DynDNS service (see docs/dns.md) and the next three variables. Without them, you must point the generic
-# names at a site yourself.
-# endpoint_failover_dyndns_url: https://nsupdate.fedcloud.eu/nic/update
-# endpoint_failover_dns_servers:  # all authoritative servers of the zones: dig +short NS example.org
-#   - {name: ns1, address: 192.0.2.53}
-# endpoint_secrets:  # ansible-vault encrypt_string --stdin-name vault.example.org
-#   vault.example.org: !vault |
-#     $ANSIBLE_VAULT;1.1;AES256 …

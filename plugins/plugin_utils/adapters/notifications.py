@@ -19,7 +19,7 @@ def warnings(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVar
             for name in monitors
             if (warning := _monitoring_host_warning(name, hostvars[name], all_nodes_call=not no_heartbeat))
         ]
-    if not no_heartbeat or any(_is_set(hostvars[node], "monitoring_clients") for node in nodes):
+    if not no_heartbeat or any(is_set(hostvars[node], "monitoring_clients") for node in nodes):
         return []
     if len(no_heartbeat) < len(nodes):
         return [
@@ -37,22 +37,23 @@ def has_heartbeat(name: str, host: HostVars) -> bool:
 
 
 def _monitoring_host_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
-    mail, webhook = (_is_set(host, f"monitoring_server_{setting}") for setting in ("mail_to", "webhook"))
+    mail, webhook = (is_set(host, f"monitoring_server_{setting}") for setting in ("mail_to", "webhook"))
     if not mail and not webhook:
         what = f"Nobody gets the alerts of {name}. Set monitoring_server_mail_to or monitoring_server_webhook."
-    elif not webhook and not _is_set(host, "monitoring_server_smtp"):
+    elif not webhook and not is_set(host, "monitoring_server_smtp"):
         what = (
             f"Nobody gets the alerts of {name} unless it runs a mail server, and no role installs one. Set "
             "monitoring_server_smtp: to localhost:25 if it has one."
         )
-    elif not all_nodes_call and not _is_set(host, "monitoring_server_heartbeat_url"):
+    elif not all_nodes_call and not is_set(host, "monitoring_server_heartbeat_url"):
         what = f"Nobody is notified if {name} fails. Set monitoring_server_heartbeat_url."
     else:
         return ""
     return f"{what} {_DOCS_HINT}"
 
 
-def _is_set(host: HostVars, name: str) -> bool:
+def is_set(host: HostVars, name: str) -> bool:
+    """Return whether a host has a variable that is not empty."""
     try:
         return bool(host.get(name))
     except AnsibleError:  # the value is encrypted with ansible-vault

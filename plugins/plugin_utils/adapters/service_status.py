@@ -33,7 +33,8 @@ def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
     return {host: report_in(result) if result["rc"] == 0 else None for host, result in results.items() if "rc" in result}
 
 
-def _movable_names(host: HostVars) -> list[generic_names.Entry]:
+def movable_names(host: HostVars) -> list[generic_names.Entry]:
+    """Return the generic names that the checker of a node moves."""
     try:
         url = str(host.get("endpoint_failover_dyndns_url") or "")
     except AnsibleError:  # it is set, but refers to hostvars, which cannot be read from here
@@ -198,7 +199,7 @@ def service_status(
         recipients=_recipients([*nodes, *backups]),
         lock=next(iter((lock or {}).get("messages") or []), None),
         lock_error=_lock_error(lock or {}),
-        names=sorted({entry["name"] for host in nodes for entry in _movable_names(host)}),
+        names=sorted({entry["name"] for host in nodes for entry in movable_names(host)}),
         aliases=generic_names.aliases(entry for host in nodes for entry in host.get("endpoint_failover_names") or []),
         updates={
             name: HostUpdates.from_simulation(result["stdout_lines"]) if result["rc"] == 0 else None

@@ -1,11 +1,14 @@
 """Extracts from the failover checkers' reports where each generic name points, and when it last moved."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.health.checks.names import NO_RECORD
+from ...module_utils.health.nodes import NOT_ASKED, NodeStatus
 from ...module_utils.health.reports.checker import CheckerReport
 from ...module_utils.node.checker_reports import fresh, serves
+
+UNKNOWN = "an unknown address"
 
 
 def locations(report: CheckerReport | None) -> dict[str, dict[str, str]]:
@@ -41,6 +44,20 @@ def served(report: CheckerReport | None, down: Collection[str]) -> bool | None:
         return None
     places = {name: entry["at"] for name, entry in report["names"].items()}
     return all(at and at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
+
+
+def served_without_checkers(places: Mapping[str, Sequence[str]], nodes: Sequence[NodeStatus]) -> bool | None:
+    """Return whether a node is active, and every generic name points only to unsealed nodes; None if that is not known.
+
+    Args:
+        places: generic name → the sites that it points to. Any other entry is an address that belongs to no site.
+        nodes: all members.
+    """
+    serving = {node.site: node.serves for node in nodes if node.state != NOT_ASKED}
+    found = {serving.get(place) for each in places.values() for place in each}
+    if not any(node.serves and "active" in (node.state, node.api_role) for node in nodes):
+        found.add(None if any(node.state == NOT_ASKED for node in nodes) else False)
+    return False if False in found else None if None in found else True
 
 
 def last_moves(reports: Sequence[CheckerReport | None]) -> dict[str, dict[str, Any]]:

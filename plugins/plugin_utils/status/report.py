@@ -37,7 +37,7 @@ class Status:
         notes: facts that are not problems.
         blocked: `subject`, `by`, `since` and `why` of each blocked user; None if that could not be read.
         not_checked: parts of the service that may have problems, because they were not checked.
-        served: whether each generic name is at a site that serves it; None if no checker reports.
+        served: whether each generic name is at a site that serves it; None if that is not known.
         bookings: the fields of each booked downtime that has not ended.
         dyndns_accepted: generic name → when its DynDNS server last accepted an update, s since the epoch; None: unknown.
         moves: generic name → its last move; see `last_moves`.

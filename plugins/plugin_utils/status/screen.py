@@ -15,6 +15,7 @@ from ...module_utils.node.root_record import format_time
 from ...module_utils.node.version import VERSION
 from ...module_utils.programs.endpoint_failover.bookings import Booking
 from ...module_utils.programs.endpoint_failover.model import MAX_TIME
+from .names import UNKNOWN
 from .ports import USERS_ACCESS
 from .report import Status
 
@@ -100,6 +101,8 @@ def _fact_lines(status: Status) -> Iterator[str]:
         yield "A generic name is NOT served, or that is not known yet."
     elif status.served and not _users_may_be_locked_out(status):
         yield "Users are served."
+    else:
+        yield "It is not certain that users are served."
     yield from _names(status)
     for site, hold in status.holds.items():
         yield f"{site} is held {_format_hold(hold)}."
@@ -137,7 +140,7 @@ def _users_may_be_locked_out(status: Status) -> bool:
 
 def _names(status: Status) -> Iterator[str]:
     for name, servers in status.names.items():
-        locations = status.names_at.get(name) or ["an unknown address"]
+        locations = status.names_at.get(name) or [UNKNOWN]
         where = f"at {locations[0]}" if len(locations) == 1 else "at different places"
         responses = "; ".join(f"{server}: {at}" for server, at in servers.items())
         yield f"{name} is {where} (DNS server {responses})."

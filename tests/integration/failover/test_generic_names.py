@@ -11,8 +11,10 @@ import dns.flags
 import dns.message
 import dns.rrset
 import pytest
+import yaml
 
 from testkit.authority import Authority
+from testkit.messages import Mentions
 from testkit.paths import ROOT
 from testkit.stand_ins import failover_servers
 
@@ -87,3 +89,13 @@ def test_a_name_that_is_a_cname_is_refused(tmp_path: Path) -> None:
     assert run.returncode != 0
     assert "a.test is a CNAME to other.test in DNS" in run.stdout, run.stdout + run.stderr
     assert "b.test is a CNAME" not in run.stdout
+
+
+def test_the_example_asks_for_the_dyndns_variables_and_says_how_to_do_without(tmp_path: Path) -> None:
+    example = yaml.safe_load((ROOT / "example/inventory/group_vars/all.yml").read_text().replace("example.org", "test"))
+    asked = ("endpoint_failover_dyndns_url", "endpoint_failover_dns_servers", "endpoint_secrets")
+
+    run = play(tmp_path, "preflight", **{name: example[name] for name in asked})
+
+    assert run.returncode != 0
+    assert run.stdout == Mentions("endpoint_secrets has no secret", "Without a DynDNS service, remove")

@@ -94,3 +94,17 @@ def test_unknown_output_format_is_refused_before_any_node_is_read(tmp_path: Path
     run = show(tmp_path, "-v", "-e", "output=jsno")
     assert "output is 'jsno'. Set -e output=screen or -e output=json." in run.stdout
     assert "Read the server" not in run.stdout, "no node is read"
+
+
+@pytest.mark.long
+def test_without_a_dyndns_service_the_controller_finds_where_a_name_points(tmp_path: Path) -> None:
+    address = "192.0.2.2"  # also the generic name, so that no DNS server is asked
+    (tmp_path / "site.yml").write_text(json.dumps({"vault": {"hosts": {"vault-infn": {"endpoint_address": address}}}}))
+    variables = {"endpoint_failover_dyndns_url": "", "endpoint_failover_names": [{"name": address}], "output": "json"}
+
+    run = show(tmp_path, "-i", "site.yml", "-e", json.dumps(variables))
+
+    found = json.loads((tmp_path / "status.json").read_text())
+    failover, backups = found["notes"][-2:]
+    assert (found["served"], f"{address} is at infn" in failover) == (False, True), run.stdout
+    assert "Only the nodes store backups" in backups
