@@ -1,12 +1,12 @@
 """Completes the status of an inventory that has no automatic failover, or no backups outside the nodes."""
 
+import socket
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.filter.defaults import ipv4_addresses
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.notifications import is_set
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import movable_names
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
@@ -48,7 +48,8 @@ def _places(nodes: Sequence[HostVars]) -> dict[str, list[str]]:
     entries = (entry for host in nodes for entry in host.get("endpoint_failover_names") or ())
     for name in dict.fromkeys(entry["name"] for entry in entries if not entry.get("alias_of")):
         try:
-            places[name] = [sites.get(address, address) for address in ipv4_addresses(name)]
-        except AnsibleError:
+            addresses = {str(each[4][0]) for each in socket.getaddrinfo(str(name), None, socket.AF_INET)}
+            places[name] = [sites.get(address, address) for address in sorted(addresses)]
+        except OSError, UnicodeError:
             places[name] = [UNKNOWN]
     return places
