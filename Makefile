@@ -91,8 +91,8 @@ ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` 
 	ansible-lint --offline -q
 
 .PHONY: test-programs test-on-hosts test-image
-test-programs: $(addprefix $(CACHE)/,packages monitoring sshd seaweedfs vault actionlint python-3.11)  ## install the system programs without which `make test` skips some tests; needs sudo
-	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed, actionlint and Python 3.11 too." >&2
+test-programs: $(addprefix $(CACHE)/,packages monitoring sshd cron seaweedfs vault actionlint rclone python-3.11)  ## install the system programs without which `make test` skips some tests; needs sudo
+	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed, actionlint, a new rclone and Python 3.11 too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
 	image=$(CACHE)/lab/bookworm-$$($$build --recipe).tar
@@ -280,8 +280,12 @@ $(CACHE)/vault-%:
 $(CACHE)/actionlint: | $(CACHE)/vault
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge actionlint; fi
 
+# It words its errors differently from Debian's rclone.
+$(CACHE)/rclone: | $(CACHE)/actionlint
+	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge rclone; fi
+
 # The oldest Pythons of `fedcloud secret` and of the hosts.
-$(CACHE)/python-%: | $(CACHE)/actionlint
+$(CACHE)/python-%: | $(CACHE)/rclone
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=$*; fi
 
 # For the tests of the Dynamic DNS for users. Debian's package would run as a service on this machine.
@@ -303,10 +307,11 @@ $(CACHE)/monitoring: | $(CACHE)/packages
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 
-# The same for tests of ACME and of SSH, with the packages that they need and this machine does not have.
+# The same for tests of ACME, SSH and cron, with the packages that they need and this machine does not have.
 $(CACHE)/acme: SERVERS := certbot nginx pebble
 $(CACHE)/sshd: SERVERS := openssh-server
-$(CACHE)/acme $(CACHE)/sshd: | $(CACHE)/monitoring
+$(CACHE)/cron: SERVERS := cron
+$(CACHE)/acme $(CACHE)/sshd $(CACHE)/cron: | $(CACHE)/monitoring
 	@$(ONE_APT)
 	rm -rf $@.new
 	mkdir $@.new

@@ -19,6 +19,7 @@ class Source(NamedTuple):
     package: str
     target: str = "test-programs"  # the make target that installs the package
     folder: str = ""  # in CACHE, if the package is installed into the checkout
+    file: str = ""  # in that folder, if the program is another version of one on the PATH
 
 
 # Each Debian has these, or the README asks for them.
@@ -27,12 +28,14 @@ SOURCES = {
     "actionlint": Source("actionlint", folder="actionlint/bin"),
     "chromedriver": Source("chromium-driver", "test-full"),
     "clevis": Source("clevis", "test-full"),
+    "cron": Source("cron", folder="cron/usr/sbin"),
     "curl": Source("curl"),
     "gpg": Source("gnupg"),
     "initdb": Source("postgresql", "test-full", "postgresql/bin"),
     "ip": Source("iproute2"),
     "jq": Source("jq"),
     "mtail": Source("mtail", folder="monitoring/usr/bin"),
+    "new-rclone": Source("rclone", folder="rclone/bin", file="rclone"),
     "nft": Source("nftables"),
     "oidc-agent": Source("oidc-agent-cli", f"{CACHE}/keycloak/ready"),
     "openssl": Source("openssl"),
@@ -52,7 +55,7 @@ def need(program: str) -> Path:
     """Return the path of a system program."""
     source = SOURCES.get(program)
     assert source or program in PRESENT, f"Add {program} to testkit/system_programs.py, and its package to the Makefile."
-    cached = shutil.which(program, path=CACHE / source.folder) if source and source.folder else None
+    cached = shutil.which(source.file or program, path=CACHE / source.folder) if source and source.folder else None
     return Path(cached or shutil.which(program) or _missing(f"the program {program}"))
 
 

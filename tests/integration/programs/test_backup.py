@@ -7,6 +7,7 @@ import gzip
 import hashlib
 import io
 import json
+import os
 import re
 import shutil
 import socket
@@ -184,7 +185,7 @@ def test_altered_and_removed_audit_files_are_found(
     ]
 
 
-@pytest.fixture(params=["sftp", "s3"])
+@pytest.fixture(params=[(kind, rclone) for kind in ("sftp", "s3") for rclone in ("rclone", "new-rclone")], ids="-".join)
 def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     """Start a storage server with the folder `backups`, and yield its rclone configuration.
 
@@ -193,9 +194,10 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
     place = tmp_path / "remote"
     (place / "backups").mkdir(parents=True)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
-    need("rclone")
+    kind, rclone = request.param
+    monkeypatch.setenv("PATH", str(need(rclone).parent), prepend=os.pathsep)
     port, *others = free_ports(8)
-    if request.param == "sftp":
+    if kind == "sftp":
         command = f"rclone serve sftp {place} --addr {LOOPBACK}:{port} --user egi --pass x"
         password = subprocess.run(["rclone", "obscure", "x"], capture_output=True, text=True, check=True).stdout
         config = f"[remote]\ntype = sftp\nhost = {LOOPBACK}\nport = {port}\nuser = egi\npass = {password}"

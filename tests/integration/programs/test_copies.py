@@ -1,6 +1,7 @@
 """When a backup counts as copied, and what the errors of a copy show. It uses the real rclone."""
 
 import hashlib
+import os
 import shutil
 import threading
 from dataclasses import replace
@@ -18,6 +19,7 @@ from testkit.system_programs import need
 
 PAGE = b"<html>AccessDenied: permission denied. Please log in.</html>"
 ERROR = b'<?xml version="1.0"?><Error><Code>%s</Code><Message>No</Message></Error>'
+each_rclone = pytest.mark.parametrize("host", ["rclone", "new-rclone"], indirect=True)
 
 
 class Endpoint(BaseHTTPRequestHandler):
@@ -81,14 +83,15 @@ class Host:
 
 
 @pytest.fixture
-def host(tmp_path, monkeypatch, s3):
-    need("rclone")
+def host(request, tmp_path, monkeypatch, s3):
+    monkeypatch.setenv("PATH", str(need(getattr(request, "param", "rclone")).parent), prepend=os.pathsep)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
     host = Host(tmp_path)
     host.config.write_text(s3.config)
     return host
 
 
+@each_rclone
 @pytest.mark.parametrize(
     "answers",
     [
@@ -112,6 +115,7 @@ def test_an_upload_that_has_not_arrived_does_not_count(host, s3, answers):
         host.test()
 
 
+@each_rclone
 @pytest.mark.parametrize("refusal", [None, b"AccessDenied", b"InvalidObjectState"])
 def test_a_storage_may_refuse_to_read_and_the_test_says_so(host, s3, refusal):
     s3.answers = {"GET": (403, ERROR % refusal)} if refusal else {}
@@ -165,6 +169,7 @@ def test_new_credentials_or_a_broken_configuration_copy_nothing_again(host, s3):
         assert (host.run(), host.copied()) == ([], [True, True])
 
 
+@each_rclone
 @pytest.mark.parametrize(
     "options",
     [

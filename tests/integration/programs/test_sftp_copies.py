@@ -42,8 +42,8 @@ sys.exit(main.main())
 
 
 @pytest.fixture(autouse=True)
-def real_rclone(monkeypatch):
-    need("rclone")
+def real_rclone(request, monkeypatch):
+    monkeypatch.setenv("PATH", str(need(getattr(request, "param", "rclone")).parent), prepend=os.pathsep)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
 
 
@@ -135,6 +135,7 @@ def deploy(host, play, tmp_path):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("host", "trust"), [(False, Host.trust_host_keys), (True, Host.trust_ca)], indirect=["host"])
+@pytest.mark.parametrize("real_rclone", ["rclone", "new-rclone"], indirect=True)
 def test_the_recipe_makes_a_copy(host, deploy, trust):
     host.known_hosts.write_text("# created by root with umask 077, and without a final line break")
     host.known_hosts.chmod(0o600)

@@ -33,7 +33,11 @@ _SERVER_OPTIONS = ("type", "endpoint", "url", "host", "port")
 _READ_ONE_FILE = ("--s3-no-head-object", "--no-traverse", "--files-from-raw=-")
 _BYTES_READ_BACK = 1024  # enough to tell a file from a login page, or from another backup
 # How S3 and SFTP refuse to read. GLACIER stands for any archived object. A bare HTTP 403 can come from a proxy.
-_STORAGE_REFUSES = re.compile(r'AccessDenied:|Object in GLACIER|.*\b[Pp]ermission denied("? \(SSH_FX_\w+\))?$')
+# From 1.68 on, rclone puts the operation before the code of S3.
+_STORAGE_REFUSES = re.compile(
+    r"(operation error S3: .*, api error )?AccessDenied:|Object in GLACIER|"
+    r'.*\b[Pp]ermission denied("? \(SSH_FX_\w+\))?$'
+)
 _NOT_READ_BACK = "The storage refuses to read it back, and counts as write-only. Look for the file with other credentials."
 
 
