@@ -38,7 +38,9 @@ argument_specs:
       endpoint_failover_dyndns_url:
         type: str
         default: ""
-        description: URL for DynDNS2 updates, in the form C(https://…/nic/update). If empty, no failover checkers are installed.
+        description: >-
+          URL for DynDNS2 updates, in the form C(https://…/nic/update). It may have a query, except C(hostname) and C(myip). The checker
+          logs in with the host name as the user, and the host secret as the password. If empty, no failover checkers are installed.
       endpoint_failover_dyndns_address:
         type: str
         default: ""

@@ -73,7 +73,7 @@ def send(dyndns: Dyndns, secret: str, address: str, context: SSLContext, timeout
     url = urlsplit(dyndns.url)
     credentials = base64.b64encode(f"{dyndns.host}:{secret}".encode()).decode()
     headers = {"Authorization": f"Basic {credentials}", "User-Agent": "endpoint-failover/1"}
-    query = urlencode({"hostname": dyndns.host, "myip": address})
+    query = "&".join(filter(None, (url.query, urlencode({"hostname": dyndns.host, "myip": address}))))
     try:
         response = connect(dyndns, context, timeout).request("GET", f"{url.path or '/'}?{query}", headers)
     except UnreachableError as error:

@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import parse_qs, urlsplit
 
 from .errors import SettingsError
 
@@ -378,6 +378,16 @@ def _name_problems(name: Name, sites: Collection[str]) -> list[str]:
             f"dyndns.url of {name.name} is {_without_password(name.dyndns.url)!r}, and must be "
             "https://<host>/nic/update. The host secret must not be in the URL, and is only sent over verified TLS."
         )
+    elif own := {"hostname", "myip"} & set(parse_qs(urlsplit(name.dyndns.url).query, keep_blank_values=True)):
+        messages.append(
+            f"dyndns.url of {name.name} sets {' and '.join(sorted(own))}, which the checker adds to each update. Remove "
+            "that from the URL. For another host name, set dyndns_host."
+        )
+    elif not all("!" <= character <= "~" and character != "#" for character in name.dyndns.url):
+        messages.append(
+            f"dyndns.url of {name.name} has a space, a # or a character that is not ASCII, which a request cannot contain. "
+            "Encode it, for example a space as %20."
+        )
     return messages
 
 
@@ -437,6 +447,6 @@ def _is_https(text: str) -> bool:
 
 
 def _without_password(url: str) -> str:
-    """Return a URL without user name and password."""
+    """Return a URL without user name and password, and without its query, which can contain a token."""
     before, at, after = url.rpartition("@")
-    return f"{before.partition('//')[0]}//…@{after}" if at else url
+    return (f"{before.partition('//')[0]}//…@{after}" if at else url).partition("?")[0]

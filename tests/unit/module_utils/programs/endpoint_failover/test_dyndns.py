@@ -59,6 +59,16 @@ def test_the_request_follows_the_protocol(account: Dyndns, authority: Authority,
     assert request.headers["user-agent"] == "endpoint-failover/1"
 
 
+def test_the_query_of_the_url_is_sent(account: Dyndns, authority: Authority, certified: ssl.SSLContext) -> None:
+    with_query = replace(account, url=f"{account.url}?system=dyndns&note=a%20b&flag")
+
+    _, server = update(
+        with_query, authority, failover_servers.responding(certified, lambda _: failover_servers.http(200, ""))
+    )
+
+    assert server.requests[0].path == f"/nic/update?system=dyndns&note=a%20b&flag&hostname={NAME}&myip={ADDRESS}"
+
+
 @pytest.mark.parametrize(
     ("http_status", "body", "status"),
     [

@@ -160,6 +160,11 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
         ("names.0.dyndns.url", "https://[::1/nic/update", "and must be https://<host>/nic/update"),
         ("names.0.dyndns.url", "https://dyndns.test:99999/nic/update", "and must be https://<host>/nic/update"),
         ("names.0.dyndns.url", "https://host:secret@dyndns.test/nic/update", "must not be in the URL"),
+        ("names.0.dyndns.url", "https://dyndns.test/nic/update?a=b&hostname=x", "sets hostname, which the checker adds"),
+        ("names.0.dyndns.url", "https://dyndns.test/nic/update?myip=", "sets myip, which the checker adds"),
+        ("names.0.dyndns.url", "https://dyndns.test/nic/update?a=b c", "Encode it"),
+        ("names.0.dyndns.url", "https://dyndns.test/nic/update?a=b#c", "Encode it"),
+        ("names.0.dyndns.url", "https://dyndns.test/nic/updäte", "Encode it"),
         ("names.0.dyndns.secret", "s3cret", "Unknown settings: names[0].dyndns.secret."),
         ("sites.infn.address", "2001:db8::1", "sites.infn.address is '2001:db8::1', and must be an IPv4 address"),
         ("sites.infn.address", "192.0.2.1", "Two sites have the same address. Each needs its own"),
@@ -185,7 +190,7 @@ def test_duplicate_names_are_refused() -> None:
 
 
 def test_a_secret_in_a_url_is_not_printed() -> None:
-    message = refused(changed("names.0.dyndns.url", "https://host:s3cret@dyndns.test/nic/update"))
+    message = refused(changed("names.0.dyndns.url", "https://host:s3cret@dyndns.test/nic/update?token=s3cret"))
 
     assert "'https://…@dyndns.test/nic/update'" in message
     assert "s3cret" not in message
