@@ -59,6 +59,14 @@ def parse(line: bytes) -> dict[str, Any]:
     return entry
 
 
+def is_forwarded(entry: Json) -> bool:
+    """Return whether a standby that serves reads has passed the request on to the active node, whose log has the outcome.
+
+    OpenBao marks such an entry from 2.8 on. In 2.7, it can look exactly like that of a failed request.
+    """
+    return bool(entry.get("forwarding"))
+
+
 def _shallow_parts(line: bytes) -> Iterator[bytes]:
     """Yield the parts of a line before, between and after the lists and objects at `_MAX_DEPTH`."""
     depth = start = 0
@@ -114,8 +122,10 @@ def _entries(
             if not line.endswith(b"\n"):  # the server is still writing it
                 break
             new_offsets[key] += len(line)
-            if b'"type":"response"' in line and line_filter.search(line) and (entry := _parse_entry(line)):
-                yield entry
+            if b'"type":"response"' in line and line_filter.search(line):
+                entry = _parse_entry(line)
+                if entry and not is_forwarded(entry):
+                    yield entry
 
 
 def _parse_entry(line: bytes) -> Json:

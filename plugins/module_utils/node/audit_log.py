@@ -287,7 +287,7 @@ def _final_entries(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> It
         except ValueError:  # a crash cut an entry, and the next one is in the same line
             continue
         identifier = entry["request"].get("id")
-        if identifier in refused:
+        if identifier in refused or audit_files.is_forwarded(entry):
             continue
         if entry["type"] == "request":
             if not entry.get("error"):

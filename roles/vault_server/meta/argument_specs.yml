@@ -199,7 +199,10 @@ argument_specs:
       vault_server_standby_reads:
         type: bool
         default: false
-        description: Whether standbys serve read requests themselves. A read can then miss a write that has just succeeded.
+        description: >-
+          Whether standbys serve read requests themselves. A read can then miss a write that has just succeeded. Before OpenBao 2.8,
+          each login and write through a standby also counts as failed in C(ask_audit), and each such login in the metric and the
+          alert of failed logins.
       vault_server_telemetry_retention:
         type: str
         default: 60s

@@ -25,6 +25,7 @@ FIELDS = {
     "error": {"error": "a b"},
     "error-in-clear": {"error": TIME, "request": {}, "response": {"data": {"error": TIME}, "mount_class": TIME}},
     "wrap-info": {"wrap_info": WRAP_INFO, "response": {"wrap_info": WRAP_INFO}, "auth": {"client_token": "a"}},
+    "forwarding": {"forwarding": True},
     "texts": {text: text for text in AWKWARD_TEXTS.values()},
 }
 BODIES = {name: json.dumps(fields)[1:-1] for name, fields in FIELDS.items()} | {
