@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import hashlib
+import os
 import re
 import subprocess
 import sys
@@ -159,8 +160,12 @@ class Remote:
 
     def _run(self, *arguments: str, stdin: str = "", seconds: float = TIME_LIMIT) -> bytes:
         command = ["rclone", f"--config={self.config}", *_OPTIONS, *arguments]
+        # From 1.63 on, rclone renames a file after its upload, which a write-only account cannot. 1.60 lacks the flag.
+        environment = os.environ | {"RCLONE_INPLACE": "true"}
         try:
-            result = subprocess.run(command, input=stdin.encode(), capture_output=True, timeout=seconds, check=False)
+            result = subprocess.run(
+                command, input=stdin.encode(), env=environment, capture_output=True, timeout=seconds, check=False
+            )
         except subprocess.TimeoutExpired:
             raise RcloneError(f"The transfer did not finish within {seconds:.0f} s") from None
         except OSError as error:
