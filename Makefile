@@ -307,10 +307,10 @@ $(CACHE)/monitoring: | $(CACHE)/packages
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 
-# The same for tests of ACME, SSH and cron, with the packages that they need and this machine does not have.
+# The same for tests of ACME, SSH, cron and logrotate, with the packages that they need and this machine does not have.
 $(CACHE)/acme: SERVERS := certbot nginx pebble
 $(CACHE)/sshd: SERVERS := openssh-server
-$(CACHE)/cron: SERVERS := cron
+$(CACHE)/cron: SERVERS := cron logrotate
 $(CACHE)/acme $(CACHE)/sshd $(CACHE)/cron: | $(CACHE)/monitoring
 	@$(ONE_APT)
 	rm -rf $@.new

@@ -34,6 +34,7 @@ SOURCES = {
     "initdb": Source("postgresql", "test-full", "postgresql/bin"),
     "ip": Source("iproute2"),
     "jq": Source("jq"),
+    "logrotate": Source("logrotate", folder="cron/usr/sbin"),
     "mtail": Source("mtail", folder="monitoring/usr/bin"),
     "new-rclone": Source("rclone", folder="rclone/bin", file="rclone"),
     "nft": Source("nftables"),

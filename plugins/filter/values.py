@@ -1,4 +1,4 @@
-"""Filters that parse booleans, numbers, ports and durations. Values from `-e name=value` are always strings."""
+"""Filters that parse numbers, durations, addresses and other input. Values from `-e name=value` are always strings."""
 
 from collections.abc import Callable
 from functools import wraps
@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 
 DOCUMENTATION = """
 name: values
-short_description: Internal. Parse booleans, numbers, ports and durations
+short_description: Internal. Parse numbers, durations, addresses and other input
 description:
   - Internal to this collection. It can change in any release.
 """
@@ -37,4 +37,7 @@ class FilterModule:
             "integer": _parser_as_filter(values.integer),
             "number": _parser_as_filter(values.number),
             "duration_text": _parser_as_filter(values.duration_text),
+            "is_plain_path": values.is_plain_path,
+            "mail_addresses": values.mail_addresses,
+            "with_port": values.with_port,
         }

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import codecs
 import datetime as dt
+import email.utils
 import ipaddress
 import json
 import re
@@ -185,6 +186,23 @@ def is_ip_address(value: object, *, or_network: bool = False) -> bool:
     except ValueError:
         return False
     return True
+
+
+def with_port(host: object, port: int) -> str:
+    """Return `host:port`, with an IPv6 address in brackets."""
+    bare = str(host).strip("[]")
+    return f"[{bare}]:{port}" if ":" in bare else f"{bare}:{port}"
+
+
+def mail_addresses(value: object) -> list[str]:
+    """Return the bare addresses in a list, or in a text with commas. What is no address gives an empty string."""
+    texts = (str(each).strip(", \n") for each in (value if isinstance(value, list) else [value or ""]))
+    return [address for text in texts if text for _, address in email.utils.getaddresses([text])]
+
+
+def is_plain_path(value: object) -> bool:
+    """Return whether a path is absolute, and means the same in a systemd unit, a shell command and a pattern of files."""
+    return bool(re.fullmatch(r"""/[^\s"'`\\%$*?\[\]{}()<>;,#&|]+""", str(value)))
 
 
 def text_file(content: bytes) -> str:

@@ -68,7 +68,7 @@ def test_a_member_joins_all_others_but_not_itself(openbao: dict[str, str]) -> No
 def test_each_product_has_its_own_paths(openbao: dict[str, str], vault: dict[str, str]) -> None:
     assert "ExecStart=/opt/openbao/current/bao server -config=/etc/openbao/openbao.hcl\n" in openbao["server.service"]
     assert "ExecStart=/opt/vault/current/vault server -config=/etc/vault.d/vault.hcl\n" in vault["server.service"]
-    assert "/var/log/vault/audit.log {" in vault["logrotate"]
+    assert '"/var/log/vault/audit.log" {' in vault["logrotate"]
     assert "table inet vault_peers {" in vault["firewall.nft"]
     assert "openbao" not in "".join(vault.values()).lower()
 

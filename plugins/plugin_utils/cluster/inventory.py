@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
 from ...module_utils.products import PRODUCTS, UnknownProductError, product_named
+from ...module_utils.values import is_plain_path
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _FQDN_RE = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.IGNORECASE)
@@ -73,6 +74,18 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
                 "with different audit devices, a standby cannot become active."
             ]
     return []
+
+
+def template_problems(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
+    """Yield a message for each value that systemd, logrotate or the server would not read as it is meant."""
+    for host, variables in members.items():
+        for name in ("vault_server_data_dir", "vault_server_log_dir"):
+            if name in variables and not is_plain_path(variables[name]):
+                yield f"{host}: {name} is '{variables[name]}'. Use an absolute path without spaces or special characters."
+        if not re.fullmatch("[0-9]+[kKMG]?", size := str(variables.get("vault_server_audit_max_size", 0))):
+            yield f"{host}: vault_server_audit_max_size is '{size}', which logrotate refuses. Write it like 500M or 1G."
+        if not re.fullmatch(r"\[.+\]|[^:]*", address := str(variables.get("vault_server_listen_address", ""))):
+            yield f"{host}: vault_server_listen_address is '{address}'. Write no port, and an IPv6 address in brackets."
 
 
 def _host_problems(host: str, variables: Mapping[str, object]) -> Iterator[str]:

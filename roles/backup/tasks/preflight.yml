@@ -20,8 +20,8 @@
           if backup_limit | egi.secrets.number <= 0 else '',
         "backup_hourly, backup_daily and backup_monthly must be numbers from 0, and one of them must be above 0."
           if __backup_kept | min < 0 or __backup_kept | max < 1 else '',
-        "backup_directory is '%s', but must be an absolute path without spaces." % backup_directory
-          if backup_directory is not match('/[^ ]+$') else '',
+        "backup_directory is '%s', but must be an absolute path without spaces or special characters." % backup_directory
+          if not backup_directory | egi.secrets.is_plain_path else '',
         "backup_ssh_port is '%s', but must be a port." % backup_ssh_port
           if not 0 < backup_ssh_port | egi.secrets.integer < 65536 else '',
         "backup_address is empty." if not backup_address else '',

@@ -65,7 +65,7 @@ argument_specs:
       dns_server_contact:
         type: str
         required: true
-        description: Contact email address for the SOA records, with a dot instead of the @, such as C(hostmaster.example.org).
+        description: Contact email address for the SOA records, such as C(hostmaster@example.org) or C(hostmaster.example.org).
       dns_server_rate_limit:
         type: int
         default: 20

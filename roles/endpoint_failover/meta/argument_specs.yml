@@ -76,11 +76,11 @@ argument_specs:
         default: true
         description: Whether a checker may stop (fence) the server at its own site if that node is active but cannot write.
       endpoint_failover_mail_to:
-        type: str
+        type: raw
         default: ""
         description: >-
-          Email address that cron notifies of failovers and alarms. If empty, no email is sent. The events are always logged in the
-          journal.
+          Email addresses that cron notifies of failovers and alarms, as a list or separated by commas. If empty, no email is sent. The
+          events are always logged in the journal.
       endpoint_failover_verify:
         type: bool
         default: true

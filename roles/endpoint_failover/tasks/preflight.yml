@@ -19,6 +19,15 @@
              | difference(endpoint_failover_secrets | dict2items | selectattr('value') | map(attribute='key')) | sort }}
       run_once: true
 
+    # Debian's cron sends no mail at all if an address has another character.
+    - name: Validate the mail addresses
+      ansible.builtin.assert:
+        that: endpoint_failover_mail_to | egi.secrets.mail_addresses | reject('match', '[A-Za-z0-9][A-Za-z0-9@%+=/._-]*$') | length == 0
+        fail_msg: >-
+          endpoint_failover_mail_to is {{ endpoint_failover_mail_to | to_json }}, which cron refuses. Separate the addresses with commas,
+          and use only letters, digits and @%+=/._- in them. Nothing was changed.
+        quiet: true
+
     - name: Check that the CA files can be read
       ansible.builtin.assert:
         that: __endpoint_failover_ca_files | map(attribute='content') | join | length > 0

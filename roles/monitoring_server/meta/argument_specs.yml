@@ -13,9 +13,9 @@ argument_specs:
           IP address on which Prometheus (port 9090) and Alertmanager (port 9093) listen, without authentication. Reach them through an
           SSH tunnel or an authenticating proxy.
       monitoring_server_mail_to:
-        type: str
+        type: raw
         default: ""
-        description: Email address that is notified of alerts. If empty, no email is sent.
+        description: Email addresses that are notified of alerts, as a list or separated by commas. If empty, no email is sent.
       monitoring_server_mail_from:
         type: str
         default: "secrets-monitoring@{{ ansible_host }}"

@@ -12,12 +12,12 @@
     files:
       - path: /etc/default/prometheus
         content: >
-          ARGS="--web.listen-address={{ monitoring_server_address }}:9090
+          ARGS="--web.listen-address={{ monitoring_server_address | egi.secrets.with_port(9090) }}
           --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration_text }}
           --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries"
       - path: /etc/default/prometheus-alertmanager
         content: |
-          ARGS="--web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address="
+          ARGS="--web.listen-address={{ monitoring_server_address | egi.secrets.with_port(9093) }} --cluster.listen-address="
       - path: /etc/default/prometheus-blackbox-exporter
         content: |
           ARGS="--config.file=/etc/prometheus/blackbox.yml --web.listen-address=127.0.0.1:9115"
@@ -51,7 +51,7 @@
 
 - name: Wait until Prometheus responds
   ansible.builtin.uri:
-    url: "http://{{ monitoring_server_address }}:9090/-/ready"
+    url: "http://{{ monitoring_server_address | egi.secrets.with_port(9090) }}/-/ready"
   until: _task.result is succeeded
   retries: 60
   delay: 2

@@ -12,6 +12,14 @@
       monitoring_server_smtp is '{{ monitoring_server_smtp }}'. Set it to a host with its port, such as localhost:25. Nothing was changed.
     quiet: true
 
+- name: Validate the mail addresses
+  ansible.builtin.assert:
+    that: monitoring_server_mail_to | egi.secrets.mail_addresses | reject('match', '[^@ ]+@[^@ ]+$') | length == 0
+    fail_msg: >-
+      monitoring_server_mail_to is {{ monitoring_server_mail_to | to_json }}, which Alertmanager cannot send to. Write each address with
+      its domain, and separate them with commas. Nothing was changed.
+    quiet: true
+
 - name: Validate the URLs of the webhook and the heartbeat
   ansible.builtin.assert:
     that: >-

@@ -235,7 +235,7 @@ argument_specs:
       vault_server_audit_max_size:
         type: str
         default: 1G
-        description: Size above which the audit file is rotated at the next run of logrotate, even if the day is not over.
+        description: Size (with k, M or G) above which the audit file is rotated at the next run of logrotate, even if the day is not over.
 
       hide_secrets: {type: bool, required: true, description: Whether to hide the output of tasks that handle secrets.}
 

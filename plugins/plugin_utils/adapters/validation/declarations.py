@@ -17,6 +17,8 @@ def check_members(task: Operation) -> Findings:
     # configured, the validation of their settings rejects them.
     warnings = [] if _has_checkers(task) else _candidate_problems(task)
     problems = [*inventory.problems(hosts), *inventory.audit_problems(hosts, task.variable("vault_server_audit_devices"))]
+    # A restore must not stop for a value with which the lost servers have run.
+    (warnings if task.optional_variable("__vault_server_restoring") else problems).extend(inventory.template_problems(hosts))
     return Findings(problems, warnings)
 
 

@@ -92,3 +92,19 @@ def test_different_log_dirs_among_members_are_refused() -> None:
 
     assert "vault_server_log_dir is different on a and c" in problems("/srv/audit")[0]
     assert problems("/var/log/openbao") == []
+
+
+@pytest.mark.parametrize(
+    ("name", "good", "bad"),
+    [
+        ("vault_server_data_dir", "/srv/bao-2/data_1", "/srv/my data"),
+        ("vault_server_data_dir", "/srv/dáta", "/srv/%h"),
+        ("vault_server_log_dir", "/var/log/bao", "log"),
+        ("vault_server_listen_address", "[2001:db8::1]", "2001:db8::1"),
+        ("vault_server_listen_address", "0.0.0.0", "192.0.2.1:8200"),  # noqa: S104
+    ],
+)
+def test_a_value_that_another_program_would_misread_is_refused(name: str, good: str, bad: str) -> None:
+    (problem,) = inventory.template_problems({"a": {name: good}, "b": {name: bad}})
+
+    assert problem.startswith(f"b: {name} is '{bad}'")
