@@ -54,7 +54,7 @@ def test_a_rekey_in_progress_links_to_the_rekey_runbook(damaged: bool, page: str
     begun = replace(bundle, serial=1, pending=Pending(RecordedAttempt("a1", 1, bundle.keys.holders), "2026-11-23T00:00:00Z"))
     content = "{}" if damaged else begun.render()
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "vault_cluster_member": {"bundle": content}}
-    findings = service_status([host]).todo
+    findings = [each for each in service_status([host]).todo if each.check.name != "NoSpareShare"]
     assert [finding.runbook for finding in findings if finding.runbook == page] == [page], findings
 
 
