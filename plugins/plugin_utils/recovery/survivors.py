@@ -83,7 +83,7 @@ def unreadable_backups(after: float, report: BackupReport | None, listing: Mappi
     """
     output = f"{listing.get('stdout', '')}\n{listing.get('stderr', '')}".strip()
     if listing.get("rc") != 0:
-        is_missing = output.endswith("No such file or directory")  # a new host, or a new disk
+        is_missing = "No such file or directory" in output  # a new host, or a new disk
         return (
             "" if is_missing else f"its backups cannot be listed ({' '.join(output.split()) or 'sudo fails, or it hangs'})"
         )

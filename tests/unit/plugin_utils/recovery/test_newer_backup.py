@@ -76,6 +76,8 @@ def test_only_a_later_backup_that_the_program_cannot_read_counts(tmp_path, recei
 def test_a_new_host_or_a_new_disk_has_no_backups(tmp_path):
     (tmp_path / "lost+found").mkdir()
     assert [unreadable_backups(SELECTED, None, listing(each)) for each in (tmp_path, tmp_path / "missing")] == ["", ""]
+    over_ssh = {"rc": 2, "stdout": listing(tmp_path / "missing")["stderr"], "stderr": "Shared connection to n1 closed.\r\n"}
+    assert unreadable_backups(SELECTED, None, over_ssh) == ""
 
 
 def test_a_directory_that_cannot_be_listed_may_have_backups(tmp_path):
