@@ -76,22 +76,26 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 ##@ Tests
 # There are more workers than the two cores of a small machine, because the integration tests often wait.
 WORKERS ?= 4
-PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscope-reorder -m 'not long'
+PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscope-reorder
+ALL_TESTS := tests/test_lint.py tests/integration tests/unit
 
-.PHONY: test check ansible-lint
-test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/tests-3.11/ready  ## run the linters, the type checker, and the unit and integration tests; needs no root
+.PHONY: test test-slow check ansible-lint
+test test-slow: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
+test: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready  ## run the quick linters, unit tests and tests with real servers; needs no root
 	@unset MAKEFLAGS  # some tests run make
-	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
-	$(PYTEST) -p testkit.skip_summary -r fE tests/test_lint.py tests/integration tests/unit
+	echo "Running the quick linters, the tests with real servers, and then the unit tests"
+	$(PYTEST) -m 'not long and not slow' -p testkit.in_memory -p testkit.skip_summary -r fE $(ALL_TESTS)
+test-slow: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/tests-3.11/ready  ## run the type checker, the other linters, and the slow tests; needs no root
+	@unset MAKEFLAGS
+	$(PYTEST) -m 'slow and not long' $(ALL_TESTS)
 check: $(VENV)/ready  ## run all linters, type checks and unit tests
-	@MAKEFLAGS= $(PYTEST) tests/test_lint.py tests/integration/test_monitoring.py::test_alerts_fire_when_they_should tests/unit
+	@MAKEFLAGS= $(PYTEST) -m 'not long' tests/test_lint.py tests/integration/test_monitoring.py::test_alerts_fire_when_they_should tests/unit
 	$(MAKE) ansible-lint
 ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` leaves out
 	ansible-lint --offline -q
 
 .PHONY: test-programs test-on-hosts test-image
-test-programs: $(addprefix $(CACHE)/,packages monitoring sshd cron seaweedfs vault actionlint rclone python-3.11)  ## install the system programs without which `make test` skips some tests; needs sudo
+test-programs: $(addprefix $(CACHE)/,packages monitoring sshd cron seaweedfs vault actionlint rclone python-3.11)  ## install the system programs without which some tests are skipped; needs sudo
 	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed, actionlint, a new rclone and Python 3.11 too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
@@ -142,7 +146,7 @@ test-part: export PYTEST_ADDOPTS := -p testkit.no_skips
 test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipped test fails: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	case $$PART in
-	  test) $(MAKE) --keep-going test test-on-hosts ;;
+	  test) $(MAKE) --keep-going test test-slow test-on-hosts ;;
 	  integration)
 	    rm -f $(CACHE)/controller-newest/ready
 	    $(MAKE) $(foreach name,2.19 2.22.0 newest,$(CACHE)/controller-$(name)/ready)
@@ -181,7 +185,7 @@ bench-lab: $(VENV)/ready $(CACHE)/bench-packages  ## measure the status, request
 ##@ Maintenance
 .PHONY: release
 release: export REQUIRE_PROGRAMS := 1
-release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last commit, build it into artefacts/release, and print the results of test-full
+release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last commit, build it into artefacts/release, and print the results of the tests
 	@python tests/mutations/play.py --check
 	.ci/release
 	$(MAKE) test-results

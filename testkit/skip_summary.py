@@ -5,11 +5,13 @@ from collections import Counter
 import pytest
 
 MORE = """\
-More tests, which need Debian and sudo:
+This was the quick part of the tests. These commands run what it has left out:
+  make test-slow       the type checker, the slow linters, most integration tests, and the run with Python 3.11
+  make ansible-lint    the linter of the roles and playbooks
+These need Debian and sudo:
   make test-programs   installs the programs that skipped tests need
   make test-on-hosts   deploys the service on containers, and fails sites over
-  make test-full       runs all Molecule scenarios and the long tests
-To lint the roles and playbooks, run: make ansible-lint"""
+  make test-full       all Molecule scenarios and the long tests"""
 
 
 @pytest.hookimpl(trylast=True)

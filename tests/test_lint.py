@@ -25,6 +25,7 @@ CHECKS = {
     "access-page-is-fresh": "python docs/make_access_matrix.py --check",
     "manual-links": "sphinx-build --quiet --builder dummy --fresh-env --fail-on-warning --conf-dir docs . .cache/links",
 }
+QUICK = ("ruff", "ruff-format", "imports", "variables-page-is-fresh", "access-page-is-fresh")
 
 
 def run(*command):
@@ -34,7 +35,7 @@ def run(*command):
         pytest.fail(result.stdout + result.stderr, pytrace=False)
 
 
-@pytest.mark.parametrize("name", CHECKS)
+@pytest.mark.parametrize("name", [name if name in QUICK else pytest.param(name, marks=pytest.mark.slow) for name in CHECKS])
 def test_lint_command_passes(name):
     run(*CHECKS[name].split())
 

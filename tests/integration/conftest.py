@@ -9,7 +9,18 @@ from testkit.local.cluster.copies import Original, leave_n2_behind, start_with_n
 from testkit.local.recipes.shells import SHELL
 from testkit.local.servers import Cluster
 from testkit.pgp_homes import PgpHome
+from testkit.quick_tests import is_left_out, is_slow
 from testkit.system_programs import need
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """`make test` does not even import the files that it leaves out."""
+    return (config.option.markexpr == "not long and not slow" and is_left_out(collection_path)) or None
+
+
+def pytest_itemcollected(item: pytest.Function) -> None:
+    if is_slow(item.path, item.originalname):
+        item.add_marker("slow")
 
 
 @pytest.fixture(scope="session")

@@ -21,7 +21,7 @@ WITH_CONTROLLER = (
 CLIENT_WITH_CONTROLLER = ("test_client_layers.py", "test_client_nodes.py")
 # The heartbeat runs all health checks on a node.
 HEARTBEAT = f"{HOSTS}/health/test_heartbeat.py"
-SIMULATIONS = ("budgets/test_budgets.py", "programs/endpoint_failover/simulation/")  # too slow to run twice in `make test`
+SIMULATIONS = ("budgets/test_budgets.py", "programs/endpoint_failover/simulation/")  # too slow to run twice in CI
 IMPORT_ALL = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
 
 

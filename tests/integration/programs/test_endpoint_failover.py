@@ -58,8 +58,6 @@ from testkit.stand_ins.failover_servers import GENEROUS_TIMEOUT, TcpServer, even
 from testkit.unit.failover.command_line import PROGRAM, write_settings
 from testkit.unit.failover.sites import NO_SERVER, SITES
 
-pytestmark = pytest.mark.long
-
 POLICIES = ROOT / "files/policies"
 NAME = "one.bao.test"
 HEARTBEATS = 1000
@@ -236,6 +234,7 @@ def test_a_checker_logs_in_once_and_renews_its_token(service: ServerBehindSites)
     assert (own["policies"], own["renewable"], own["num_uses"]) == (["service-checker"], True, 0)
 
 
+@pytest.mark.long
 def test_a_revoked_token_is_replaced(service: ServerBehindSites) -> None:
     checker = service.checker()
     token = checker.heartbeat(View()).headers["X-Vault-Token"]
@@ -250,6 +249,7 @@ def test_a_revoked_token_is_replaced(service: ServerBehindSites) -> None:
     assert (later.login_error, service.look(later).kind) == ("", ProbeStatus.OK)
 
 
+@pytest.mark.long
 def test_a_destroyed_secret_id_gives_a_message(service: ServerBehindSites) -> None:
     settings = service.settings("ifca")
     accessor = (service.directory / "ifca/accessor").read_text()
@@ -268,6 +268,7 @@ def test_a_destroyed_secret_id_gives_a_message(service: ServerBehindSites) -> No
 # --- probes
 
 
+@pytest.mark.long
 def test_suspended_server_is_a_site_fault_until_it_resumes(service: ServerBehindSites) -> None:
     checker = service.checker()
     process = service.configured.cluster.servers[0].process
@@ -281,6 +282,7 @@ def test_suspended_server_is_a_site_fault_until_it_resumes(service: ServerBehind
     eventually(lambda: service.look(checker).kind is ProbeStatus.OK)
 
 
+@pytest.mark.long
 def test_an_uninitialised_server_is_a_site_fault(
     service: ServerBehindSites, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
@@ -344,6 +346,7 @@ def test_checkers_read_the_operators_holds(service: ServerBehindSites) -> None:
     assert shared is not None and shared.holds == {}
 
 
+@pytest.mark.long
 def test_a_folder_among_the_holds_is_ignored(service: ServerBehindSites) -> None:
     client = service.configured.client()
     client.write("operations/data/holds/strange/folder", {"data": {"x": 1}})
@@ -356,6 +359,7 @@ def test_a_folder_among_the_holds_is_ignored(service: ServerBehindSites) -> None
         client.delete("operations/metadata/holds/infn")
 
 
+@pytest.mark.long
 def test_reports_of_others_are_read_with_their_versions(service: ServerBehindSites) -> None:
     checker, other = service.checker("iisas"), service.checker("infn")
     view = View({NAME: {"infn": SiteStatus.UP, "ifca": SiteStatus.DOWN}})
@@ -371,6 +375,7 @@ def test_reports_of_others_are_read_with_their_versions(service: ServerBehindSit
 # --- load
 
 
+@pytest.mark.long
 def test_repeated_writes_leave_no_growing_data(service: ServerBehindSites, capsys: pytest.CaptureFixture[str]) -> None:
     client, checker = service.configured.client(), service.checker()
 
@@ -482,6 +487,7 @@ def _settled(run: Run) -> bool:
     return len(scores) == len(SITES) and all(each.serving for each in scores.values()) and len(memory.views) == 2
 
 
+@pytest.mark.long
 def test_three_checkers_move_a_name_once_and_only_if_necessary(
     service: ServerBehindSites, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -521,6 +527,7 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         print(f"\na site that hangs: the update was sent after {took:.1f} s")
 
 
+@pytest.mark.long
 def test_three_checkers_send_one_test_update(
     service: ServerBehindSites, zone: tuple[Zone, Callable[[str], Settings]]
 ) -> None:
@@ -534,6 +541,7 @@ def test_three_checkers_send_one_test_update(
     assert (found["last_change"]["why"], found["last_accepted"] > began - 60) == ("ifca is down", True)
 
 
+@pytest.mark.long
 def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
     zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -567,6 +575,7 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
 
 
 @pytest.mark.long
+@pytest.mark.long
 @pytest.mark.parametrize("request_", [["try-dyndns"], ["move", "--to", "ifca", "--timeout", "15"]])
 def test_after_a_dyndns_refusal_each_operator_command_sends_one_update(
     zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, request_: list[str]
@@ -587,6 +596,7 @@ def test_after_a_dyndns_refusal_each_operator_command_sends_one_update(
     assert dns_zone.at == SITES["ifca" if "move" in request_ else "infn"]
 
 
+@pytest.mark.long
 def test_the_age_of_a_hold_is_read_from_the_cluster(service: ServerBehindSites) -> None:
     hold(service, "ifca", state="held", why="a new disk")
     assert service.checker().read_shared([NAME], ["infn"]).held_since == {
@@ -594,6 +604,7 @@ def test_the_age_of_a_hold_is_read_from_the_cluster(service: ServerBehindSites) 
     }
 
 
+@pytest.mark.long
 def test_an_operator_moves_a_name_from_the_command_line(
     service: ServerBehindSites,
     zone: tuple[Zone, Callable[[str], Settings]],
@@ -614,6 +625,7 @@ def test_an_operator_moves_a_name_from_the_command_line(
     assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
 
 
+@pytest.mark.long
 def test_a_ping_is_not_in_the_audit_log(service: ServerBehindSites) -> None:
     settings, size = service.settings(), service.audit.stat().st_size
 
@@ -640,6 +652,7 @@ def wait_for_infn(service: ServerBehindSites, state: str, *dns_ports: int, patie
     )
 
 
+@pytest.mark.long
 def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(
     service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -656,6 +669,7 @@ def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(
     assert waits == [61]
 
 
+@pytest.mark.long
 def test_a_drain_waits_for_a_dns_server_that_is_slow(service: ServerBehindSites) -> None:
     moved = with_addresses(SITES["ifca"], ttl=0)
     with failover_servers.DnsServer(moved) as fast, failover_servers.DnsServer(moved) as slow:
@@ -663,6 +677,7 @@ def test_a_drain_waits_for_a_dns_server_that_is_slow(service: ServerBehindSites)
         assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
 
 
+@pytest.mark.long
 def test_a_drain_ignores_old_reports(service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch) -> None:
     service.look(service.checker("infn"))
     assert "No checker reports" not in wait_for_infn(service, "drainable").refused()
@@ -695,6 +710,7 @@ def report(service, *, reads_bookings=True):
         service.look(checker)
 
 
+@pytest.mark.long
 def test_booking_requires_checker_support_and_lists_the_operators_who_can_unseal(service):
     report(service, reads_bookings=False)
     assert "cannot read bookings: infn, ifca" in book(service).refused()
@@ -712,6 +728,7 @@ def test_booking_requires_checker_support_and_lists_the_operators_who_can_unseal
     assert book(service, state="cancelled", start="").succeeded()["bookings"] == []
 
 
+@pytest.mark.long
 def test_a_checker_does_not_step_down_while_a_standby_cannot_take_over(service):
     root, record = service.configured.client(), takeover_record.Record({"two": takeover_record.Position(1, 2)})
     root.write(takeover_record.PATH, record.request_body())
@@ -721,6 +738,7 @@ def test_a_checker_does_not_step_down_while_a_standby_cannot_take_over(service):
         root.delete(f"operations/metadata/{takeover_record.KEY}")
 
 
+@pytest.mark.long
 def test_removing_a_site_removes_its_bookings(service):
     report(service)
     for site, ahead in (("infn", 3600), ("ifca", 20_000), ("infn", 40_000)):
@@ -735,6 +753,7 @@ def test_removing_a_site_removes_its_bookings(service):
     book(service, "", state="pruned", sites=["infn"]).succeeded()
 
 
+@pytest.mark.long
 def test_holds_and_bookings_of_two_sites_cannot_overlap(service):
     report(service)
     book(service, ahead=3600).succeeded()
@@ -746,6 +765,7 @@ def test_holds_and_bookings_of_two_sites_cannot_overlap(service):
     assert "ifca is held by alice" in book(service, duration="5m").refused()
 
 
+@pytest.mark.long
 def test_with_a_policy_that_lacks_the_bookings_a_checker_still_reads_holds(service):
     root, path = service.configured.client(), "sys/policies/acl/service-checker"
     text = root.read(path)["policy"]
