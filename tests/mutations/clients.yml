@@ -20,7 +20,7 @@
   test: tests/integration/fedcloud_client/test_logins.py::test_a_cached_token_is_sent_to_no_other_service
 - fault: The command of `run` gets the user's tokens
   promise: docs/client.md, Run a command with secrets
-  file: client/egi_secrets_client/commands/run.py
+  file: client/egi_secrets_client/formats/variables.py
   old: name.upper() not in TOKENS
   new: name
   test: tests/integration/fedcloud_client/test_run.py::test_run_prefixes_variable_names_and_removes_tokens_from_the_environment
@@ -122,7 +122,7 @@
   test: tests/integration/manual/test_curl.py::test_an_orchestrator_gets_its_credentials_once_and_notices_each_failure
 - fault: A writer of a VO chooses the name of a variable
   promise: docs/client.md, Run a command with secrets
-  file: client/egi_secrets_client/commands/run.py
+  file: client/egi_secrets_client/commands/references.py
   old: if no_prefix and not all(
   new: if False and not all(
   test: tests/integration/fedcloud_client/test_applications.py::test_another_writer_cannot_choose_the_name_of_a_variable
@@ -168,3 +168,21 @@
   old: 'if os.fstat(descriptor).st_uid == os.getuid():'
   new: 'if True:'
   test: tests/integration/test_delivery.py::test_a_changed_record_makes_root_remove_nothing_else
+- fault: A writer of a VO puts a reference into a member's .env file
+  promise: docs/client.md, Print the variables
+  file: client/egi_secrets_client/formats/variables.py
+  old: if re.fullmatch(REFERENCE, value)]
+  new: if False]
+  test: tests/integration/fedcloud_client/test_env_files.py::test_a_writer_cannot_put_a_reference_into_a_members_env_file
+- fault: A file of references replaces the secret
+  promise: docs/client.md, Change a secret
+  file: client/egi_secrets_client/formats/expansion.py
+  old: if not force and re.fullmatch(
+  new: if False and re.fullmatch(
+  test: tests/integration/fedcloud_client/test_guards.py::test_a_file_of_references_does_not_replace_the_secret
+- fault: systemd logs a value whose name it refuses
+  promise: docs/vm-secrets.md, Environment variables
+  file: client/egi_secrets_client/vm/environment.py
+  old: '"[A-Za-z_][A-Za-z0-9_]*"'
+  new: '".+"'
+  test: tests/integration/fedcloud_client/test_env_delivery.py::test_a_mistake_is_found_before_a_token_exists
