@@ -96,7 +96,8 @@ class _Mount:
         """Return whether the policies `after` allow something in this mount that those `before` do not."""
         had, has = _grants(before, self.ident), _grants(after, self.ident)
         if self.converted:  # `m/data/*` is no narrower form of `m/*` here, because the secrets have not moved yet
-            return bool(has - had)
+            return bool(has - had) or any(capability == "deny" for _, capability in had - has)
+        had, has = ({rule for rule in rules if rule[1] != "deny"} for rules in (had, has))
         return not all(
             any(capability == old and fnmatchcase(path, pattern.replace("+", "*")) for pattern, old in had)
             for path, capability in has
@@ -122,4 +123,4 @@ def _grants(texts: Texts, mount: Ident) -> set[tuple[str, str]]:
         with suppress(DeclarationError):  # the server has it in a syntax that we refuse
             rules = policies.capabilities(name, without_rights(text)) if _prefix(mount) in text else ()
             found |= {(path.partition(" (")[0].removeprefix("/"), capability) for path, capability in rules}
-    return {(path, capability) for path, capability in found if path.startswith(_prefix(mount)) and capability != "deny"}
+    return {(path, capability) for path, capability in found if path.startswith(_prefix(mount))}

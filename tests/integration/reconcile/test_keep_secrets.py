@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from testkit.local.configured import Configured, declared
 from testkit.local.reconcile.declarations import JOB, role
 from testkit.local.servers import Cluster
@@ -114,3 +115,20 @@ def test_a_conversion_is_refused_if_it_would_open_a_denied_secret(service):
 
     assert "Write apps/data/admin" in service.run(after).refused()
     assert not service.client().read("sys/mounts")["apps/"]["options"]
+
+
+def test_a_denied_secret_stays_closed_while_its_conversion_waits(service):
+    rules = 'path "apps/*" { capabilities = ["read"] }\npath "${path}" { capabilities = ["deny"] }\n'
+    (service.policy_dir / "own.hcl").write_text(rules)
+    roles = [role("jwt", "app", **JOB, token_policies=["app"])]
+    before, after = (
+        with_more(service, {"app": denied}, mounts=[{"path": "apps", "type": kind}], roles=roles)
+        for kind, denied in (("kv", "apps/admin"), ("kv-v2", "apps/data/admin"))
+    )
+    service.run(before).succeeded()
+    service.client().write("apps/admin", {"a": "b"})
+
+    service.run(after, keep_secrets=True).succeeded()
+
+    with pytest.raises(RefusedError, match="403"):
+        service.log_in("app", "job").read("apps/admin")
