@@ -142,7 +142,7 @@ DECLARED: Spec = {
                 "options": {
                     "name": {"type": "str", "required": True},
                     "entitlement": {"type": "str", "required": True},
-                    "members": {"type": "str", "choices": ["write", "read"], "default": "write"},
+                    "members": {"type": "str", "choices": ["write", "read"]},  # Without `writers`, the default is write.
                     # Entitlements that grant write access if members have read-only access.
                     "writers": {"type": "list", "elements": "str", "default": []},
                 },

@@ -68,6 +68,7 @@ class Declaration:
         templates: text of each policy file by its name.
         program_clients: clients that only portals and service accounts use.
         of_vos: the roles, groups and policies that are generated for the VOs.
+        unclear_vos: the VOs that have `writers`, and do not say what their members may do.
         incomplete: objects with a secret that cannot be decrypted. Writing such an object would delete that secret.
     """
 
@@ -79,6 +80,7 @@ class Declaration:
     templates: Mapping[str, str]
     program_clients: tuple[str, ...] = ()
     of_vos: frozenset[Ident] = frozenset()
+    unclear_vos: tuple[str, ...] = ()
     incomplete: frozenset[Ident] = frozenset()
 
     @property
@@ -126,7 +128,9 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     Raises:
         DeclarationError: the declaration has errors. The message lists all of them.
     """
-    vos = [Vo(each["name"], each["entitlement"], each["members"], tuple(each["writers"])) for each in declared["vos"]]
+    vos = [
+        Vo(each["name"], each["entitlement"], each["members"] or "write", tuple(each["writers"])) for each in declared["vos"]
+    ]
     template = declared["vo_template"]
     problems = [*_name_problems(declared), *_vo_problems(vos)]
     if problems:
@@ -168,7 +172,8 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     declaration.all_objects({})  # validates the policies' variables
     of_vos = {each.ident for each in _vo_objects(vos, template)}
     of_vos |= {Ident("policy", each.name) for each in _vo_policies(vos, template)}
-    return replace(declaration, of_vos=frozenset(of_vos))
+    unclear = tuple(each["name"] for each in declared["vos"] if each["writers"] and not each["members"])
+    return replace(declaration, of_vos=frozenset(of_vos), unclear_vos=unclear)
 
 
 def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:

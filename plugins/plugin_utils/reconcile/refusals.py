@@ -34,12 +34,19 @@ def find(declaration: Declaration, written: Collection[Ident] = ()) -> dict[Iden
     for ident in (ident for ident in objects if ident.kind in (*LOGINS, "config")):
         messages = (*_lasting_operator_login(objects[ident], objects), *_literal_patterns(objects[ident]))
         found[ident] = [about(ident, each) for each in messages]
+    for name in declaration.unclear_vos:
+        found[Ident("vo", name)] = [
+            f"vo:{name} (vault_config_vos): it has writers, but all its members can write. Add `members: read`, or "
+            "`members: write` if you want that."
+        ]
     return {ident: found[ident] for ident in sorted(found) if found[ident]}
 
 
 def written_by(steps: Iterable[Step]) -> set[Ident]:
-    """Return the objects that these steps are known to write."""
-    return {step.ident for step in steps if step.declared and step.action != COMPARE}
+    """Return the objects that these steps are known to write. A VO counts if one of its roles gets other policies."""
+    writes = [step for step in steps if step.declared and step.action != COMPARE]
+    roles = (step.ident.name for step in writes if step.ident.kind == "role" and "token_policies" in step.after)
+    return {step.ident for step in writes} | {Ident("vo", each.partition("/")[2].removesuffix(".writers")) for each in roles}
 
 
 def enforce(found: Mapping[Ident, list[str]], written: Collection[Ident]) -> list[str]:

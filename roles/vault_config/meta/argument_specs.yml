@@ -120,8 +120,7 @@ argument_specs:
           members:
             type: str
             choices: [write, read]
-            default: write
-            description: Permission that all members have on the VO's secrets.
+            description: Permission that all members have on the VO's secrets. Required with C(writers). Otherwise, the default is C(write).
           writers:
             type: list
             elements: str

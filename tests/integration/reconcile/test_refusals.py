@@ -161,3 +161,19 @@ def test_a_pattern_in_a_claim_needs_glob(service, root, bound):
     working = role("jwt", "job", role_type="jwt", user_claim="sub", **patterns)
     assert service.run(with_more(service, roles=[working])).succeeded()["problems"] == []
     assert service.log_in("job", "repo:egi/app", ref="release-1").read("auth/token/lookup-self")
+
+
+def test_a_vo_with_writers_must_say_what_its_members_may_do(service, root):
+    def with_vo(**more):
+        return with_more(service, vos=[{"name": "vo.new", "entitlement": "urn:new", "writers": ["urn:writer"], **more}])
+
+    assert "Add `members: read`" in service.run(with_vo()).refused()
+    assert "Add `members: read`" in service.run(with_vo(), validate_only=True, strict=True).refused()
+    assert service.run(with_vo(members="read")).succeeded()["problems"] == []
+    assert "Add `members: read`" in service.run(with_vo()).refused()
+    assert service.run(with_vo(members="write")).succeeded()["problems"] == []
+
+    fewer = with_vo()
+    fewer["roles"].pop()
+    (problem,) = service.run(fewer).succeeded()["problems"]
+    assert ("all its members can write" in problem, root.read("auth/approle/role/backup")) == (True, None)
