@@ -48,8 +48,8 @@ class ActionModule(Operation):
     the variables of the group `vault`. Set `run_once`. It never reports a change.
 
     The result has `compared`, whether this run has read the records; `allowed_recipients`, the operators who may be
-    added to a node's backups; `problems`, for the end of the run; and `removed_keys` with `outdated_hosts`, the nodes that
-    may still encrypt backups to one of them.
+    added to a node's backups; `problems`, for the end of the run; `removed_keys` with `outdated_hosts`, the nodes that
+    may still encrypt backups to one of them; and `removals_unknown`, why the removed operators are not known, or "".
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -75,7 +75,7 @@ class ActionModule(Operation):
         self.allowed = str(self.optional_variable(operator_record.OPTION) or "").split(",")
         self.admission = ""  # the warning about those of them that `allowed` lists
         self.facts: dict[str, Any] = {"compared": False, "removed_keys": [], "outdated_hosts": [], "problems": []}
-        self.facts["allowed_recipients"] = self.allowed
+        self.facts |= {"allowed_recipients": self.allowed, "removals_unknown": "Its check was skipped."}
         try:
             if self.variables["groups"].get("vault"):  # an inventory of users' VMs or DNS servers needs no members
                 self._run(options)
@@ -110,6 +110,8 @@ class ActionModule(Operation):
                 self.facts = {name: earlier[name] for name in self.facts}
                 return Decision()
         why = _SHORT_REASONS.get(type(error), str(error))
+        if not self.facts["compared"]:
+            self.facts["removals_unknown"] = why
         if self.logs_in:
             return applied_inventory.in_doubt(f"{why.rstrip('.')}.", required=self.required)
         return applied_inventory.skipped(why, required=self.required)
@@ -156,7 +158,10 @@ class ActionModule(Operation):
     ) -> None:
         for _ in range(_ATTEMPTS):  # compare again if another run has written a record meanwhile
             content, version = applied_inventory.read(server)
-            stored, stored_version = operator_record.read(server)
+            try:
+                (stored, stored_version), unknown = _briefly(lambda: operator_record.read(server)), operator_record.DAMAGED
+            except NodeError as error:
+                stored, stored_version, unknown = None, 0, str(error)
             admitted = operator_record.admitted_subjects(server)
             known = stored or operator_record.empty()
             found = operator_record.returning(known, declared, admitted)
@@ -165,7 +170,7 @@ class ActionModule(Operation):
                 self.admission = f"{operator_record.OPTION} brings back {'; and '.join(found.values())}."
             self.summary = applied_inventory.describe(content)
             own = self.own = applied_inventory.choose(checkouts, content)
-            if why := self.damage or ("" if stored else applied_inventory.unreadable(operator_record.PATH)):
+            if why := self.damage:
                 self.decision = applied_inventory.in_doubt(f"{why.rstrip('.')}.", required=self.required, replace=True)
             else:
                 self.decision = applied_inventory.decide(content, own, operator, required=self.required)
@@ -179,11 +184,12 @@ class ActionModule(Operation):
                 "outdated_hosts": new["outdated_hosts"],
                 "problems": [backup_recipients.missing_file(*each) for each in missing_files.items()],
                 "allowed_recipients": self._share_holders() if stored else self.allowed,
+                "removals_unknown": "" if stored else unknown,
             }
             if not self.records or self.returning or self.decision.stop or self._uncommitted():
                 return
             try:
-                if new != stored and not operator_record.write(server, new, stored_version):
+                if stored and not self._record_operators(server, stored, new, stored_version):
                     continue
                 if not (own and self.decision.replace):
                     return
@@ -192,7 +198,19 @@ class ActionModule(Operation):
             except SecretsError as error:  # this run may be the one that frees a full disk
                 self.warn(f"{_NOT_RECORDED} {error}")
                 return
+        self.facts["removals_unknown"] = "Other runs keep replacing it."
         self.decision = applied_inventory.in_doubt("Other runs keep replacing the record.", required=self.required)
+
+    def _record_operators(
+        self, server: Server, stored: operator_record.Record, new: operator_record.Record, version: int
+    ) -> bool:
+        """Write the record, unless another run has replaced it. A removal that is not recorded fails the run at its end."""
+        try:
+            return new == stored or operator_record.write(server, new, version)
+        except SecretsError as error:
+            if any(new[field].keys() - stored[field].keys() for field in ("removed_subjects", "removed_keys")):
+                self.facts["problems"].append(f"{operator_record.NOT_RECORDED} {error} Correct that, and run this again.")
+            raise
 
     def _share_holders(self) -> list[str]:
         return list(declared_operators.by_name(self._member_variable("vault_cluster_operators"), "pgp_key_file"))

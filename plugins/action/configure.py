@@ -14,8 +14,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import REVIE
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import (
+    access,
     approles,
     audit,
     budgets,
@@ -87,7 +89,10 @@ class ActionModule(Operation):
         "find_grants": {"type": "bool", "default": False},
         # Return `markdown`, and read no entities. A secret setting that is null is kept as it is on the server.
         "review": {"type": "bool", "default": False},
-        "people": {"type": "dict", "default": {}},  # Maps the subject of each operator to their name, for `markdown`.
+        "people": {"type": "dict", "default": {}},  # Maps the subject of each operator to their name.
+        # Why the run does not know the removed operators. It then adds only those `people` whom `returning` names.
+        "removals_unknown": {"type": "str", "default": ""},
+        "returning": {"type": "list", "elements": "str", "default": []},
         # IDs of objects that `find_grants` should not report.
         "accepted_grants": {"type": "list", "elements": "str", "default": []},
         # If the server has more entities than this, their policies are not read. If 0, there is no limit.
@@ -153,7 +158,7 @@ class ActionModule(Operation):
                 if options["access_only"]:  # this run uses the initial root token, so enable auditing before any change
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 old = postponed.read(server)
-                declaration = old.applied_to(declaration)
+                declaration, unrecorded = _without_new_operators(server, old.applied_to(declaration), options)
                 self._run = Run(server, declaration, access_token(options), **{each: options[each] for each in _RUN_OPTIONS})
                 recorded_mounts = {} if options["access_only"] else users_path.known_mounts(server)
                 result = self._run.run(check_mode=self.check_mode)
@@ -180,7 +185,7 @@ class ActionModule(Operation):
                 *audited.notes,
                 *policies.override_warnings(Path(options["policy_dir"]), declaration.templates),
             ],
-            "problems": list(result.problems),
+            "problems": [*result.problems, *unrecorded],
             "not_compared": not_compared,
             "moved": old.moved,
             "acted_as": name,
@@ -212,6 +217,23 @@ class ActionModule(Operation):
         problems = [*(f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()), *result.problems]
         notes = [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)
+
+
+def _without_new_operators(
+    server: Server, declaration: declare.Declaration, options: dict[str, Any]
+) -> tuple[declare.Declaration, list[str]]:
+    """Return the declaration without the operators who may have been removed, and the problems for the end of the run."""
+    if not (why := options["removals_unknown"]):
+        return declaration, []
+    admitted, people = (
+        operator_record.admitted_subjects(server),
+        {key.strip(): name for key, name in options["people"].items()},
+    )
+    left_out = {key: name for key, name in people.items() if key not in admitted and name not in options["returning"]}
+    problems = operator_record.without_record(why, left_out.values(), removes=bool(admitted - people.keys()))
+    if left_out == people:
+        raise ReconcileError("\n".join([*problems[:2], "Nothing was changed, because no operator would remain."]))
+    return replace(declaration, objects=access.without_operators(declaration.objects, left_out)), problems
 
 
 def _owed(run: Run | None) -> dict[str, Any]:

@@ -111,7 +111,8 @@ def decide(content: Mapping[str, Any], checkout: Checkout | None, operator: str,
         )
         return in_doubt(why, required=required)
     if record is None:
-        return in_doubt(unreadable(PATH), required=required, replace=True)
+        why = f"This release cannot read {PATH}. Install the release of the collection that the other operators use."
+        return in_doubt(why, required=required, replace=True)
     return _compare(record, checkout, operator, required=required)
 
 
@@ -140,11 +141,6 @@ def in_doubt(why: str, *, required: bool, replace: bool = False) -> Decision:
     if not required:
         return Decision(replace=replace)
     return Decision(f"Your checkout of the inventory may lack changes: {why} {_OVERRIDE}", outdated=True, stop=True)
-
-
-def unreadable(path: str) -> str:
-    """Return the reason for `in_doubt` if a record has another format."""
-    return f"This release cannot read {path}. Install the release of the collection that the other operators use."
 
 
 def skipped(why: str, *, required: bool) -> Decision:

@@ -17,6 +17,12 @@ from . import lock
 PATH = "operations/data/lock/operators"
 FORMAT = 1
 OPTION = "returning_operator"
+NOT_RECORDED = "The removal of an operator or a PGP key was not recorded, so an old inventory could undo it."
+DAMAGED = (
+    f"This release cannot read {PATH}. Install the release of the collection that the other operators use. If the record "
+    "is damaged, empty it with an operator's token, which forgets all removals: "
+    f"echo '{{\"data\": {{}}}}' | bao write {PATH} -"
+)
 
 
 class Record(TypedDict):
@@ -85,6 +91,23 @@ def refusal(found: Mapping[str, str], allowed: Collection[str]) -> str:
         "entry or replace that key if it is still there. Only if the operator really returns, and none of these keys was "
         f"stolen, add -e {OPTION}={','.join(found)}. See docs/runbooks/checkouts.md."
     )
+
+
+def without_record(why: str, left_out: Collection[str], *, removes: bool) -> list[str]:
+    """Return the problems of a run that has not read the record.
+
+    Args:
+        why: the reason.
+        left_out: the names of the operators whom it has not added.
+        removes: whether it removes an operator.
+    """
+    names = ",".join(sorted(left_out))
+    not_added = (
+        f"These operators were not added, because they may have been removed: {names}. Run `git pull`, and run this again "
+        f"when the record can be read. If they really are new or return, add -e {OPTION}={names}."
+    )
+    problems = [*([not_added] if names else []), *([NOT_RECORDED] if removes else [])]
+    return problems and [f"The record of removed operators was not read. {why}", *problems]
 
 
 def updated(

@@ -3,8 +3,8 @@
 import math
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import cache
 from itertools import product
@@ -78,6 +78,16 @@ def _operators(objects: Objects) -> set[tuple[str, str]]:
 def subjects_of(role: Mapping[str, Any]) -> list[str]:
     """Return the subjects that a role names."""
     return listed((role.get("bound_claims") or {}).get(role.get("user_claim")))
+
+
+def without_operators(declared: Iterable[DeclaredObject], subjects: Collection[str]) -> list[DeclaredObject]:
+    """Return the declared objects, with some subjects taken out of the operators' roles."""
+
+    def without(role: Mapping[str, Any]) -> Mapping[str, Any]:
+        others = [each for each in subjects_of(role) if each not in subjects]
+        return {**role, "bound_claims": {**role["bound_claims"], role["user_claim"]: others}}
+
+    return [replace(each, content=without(each.content)) if each.ident in ROLES_OF_OPERATORS else each for each in declared]
 
 
 def removes_an_operator(plan: Plan) -> bool:

@@ -11,6 +11,8 @@
     concurrency: "{{ vault_config_concurrency }}"
     review: "{{ __vault_config_for_review | default(false) }}"
     people: "{{ vault_config_operators | items2dict(key_name='subject', value_name='name') }}"
+    removals_unknown: "{{ vault_config_applied_inventory.removals_unknown | default('') }}"
+    returning: "{{ returning_operator | default([]) }}"
     find_grants: "{{ __vault_config_login_role | default('configurator') != 'configurator' }}"
     accepted_grants: "{{ vault_config_accepted_grants }}"
   run_once: true

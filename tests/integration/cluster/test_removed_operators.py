@@ -9,11 +9,14 @@ from contextlib import contextmanager
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import applied_inventory, operator_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.applied_inventory import SKIPPED
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.candidate import OPERATORS_ROLES
 from testkit.clones import commit, git
 from testkit.local.checkouts import APPLY, OVERRIDE, carol_is_an_operator, clones, new_key, service
+from testkit.local.configured import OPERATOR
+from testkit.local.servers import server_binary
 from testkit.messages import Mentions
 from testkit.paths import ROOT
 
@@ -87,12 +90,67 @@ def rate_limit(service, path):
         root.delete("sys/quotas/rate-limit/test")
 
 
-@pytest.mark.parametrize("path", ["auth/token/lookup-self", operator_record.PATH])
-def test_a_run_that_has_logged_in_and_cannot_read_the_record_stops(service, clones, path):
+def test_a_run_that_has_logged_in_and_cannot_read_the_recorded_commit_stops(service, clones):
     bob = apply_without_git(*clones)
 
-    with rate_limit(service, path):
+    with rate_limit(service, "auth/token/lookup-self"):
         assert bob.check(code=2) == Mentions("HTTP 429", OVERRIDE, "This run stops")
+
+
+@contextmanager
+def other_format(service, path):
+    root = service.server.client()
+    stored = root.read(path)["data"]
+    root.write(path, {"data": stored | {"format": 2}})
+    yield
+    assert root.read(path)["data"] == stored | {"format": 2}
+
+
+@pytest.mark.parametrize(
+    ("fault", "path", "cause"),
+    [
+        (rate_limit, operator_record.PATH, "HTTP 429"),
+        (rate_limit, applied_inventory.PATH, "HTTP 429"),
+        (other_format, operator_record.PATH, "This release cannot read"),
+    ],
+)
+def test_a_run_that_cannot_read_the_record_removes_operators_and_adds_none(service, clones, fault, path, cause):
+    old, root = apply_without_git(*clones), service.server.client()
+    old.login = clones[0].login
+    old.set(vault_config_operators=[each for each in old.variables["vault_config_operators"] if each["name"] != "bob"])
+
+    with fault(service, path):
+        output = old.play(f"{APPLY} {OVERRIDE}", 2)
+
+    assert output == Mentions(cause, "were not added", "-e returning_operator=carol", "was not recorded")
+    assert [root.read(f"auth/jwt/role/{name}")["bound_claims"]["sub"] for name in OPERATORS_ROLES] == [[OPERATOR]] * 2
+
+
+def test_a_damaged_record_admits_a_named_operator_and_is_replaced_as_its_message_says(service, clones):
+    old, root = apply_without_git(*clones), service.server.client()
+    root.write(operator_record.PATH, {"data": {"subjects": 1}})
+
+    old.play(f"{APPLY} -e returning_operator=carol")
+    assert carol_is_an_operator(service)
+
+    token = root.write("auth/token/create", {"policies": ["operator"]})["auth"]["client_token"]
+    command = operator_record.DAMAGED.partition("removals: ")[2].replace("bao", str(server_binary()))
+    address = {"VAULT_ADDR": service.environment["VAULT_ADDR"], "VAULT_CACERT": str(service.server.cluster.ca_file)}
+    old.run(command, VAULT_TOKEN=token, **address)
+    assert operator_record.read(root)[0] == operator_record.empty()
+
+
+def test_a_removal_that_the_server_does_not_record_is_applied_and_fails_the_run(service, clones):
+    alice, root = clones[0], service.server.client()
+    alice.check()
+    alice.remove_carol()
+    commit(alice.folder)
+    root.write("sys/policies/acl/full", {"policy": f'path "{operator_record.PATH}" {{ capabilities = ["read"] }}'})
+    token = root.write("auth/token/create", {"policies": ["operator", "configurator", "full"]})["auth"]["client_token"]
+    alice.login = (alice.login() | {"VAULT_TOKEN": token}).copy
+
+    assert operator_record.NOT_RECORDED in alice.play(APPLY, 2)
+    assert not carol_is_an_operator(service)
 
 
 def test_a_run_that_has_compared_before_continues_without_the_record(service, clones):
