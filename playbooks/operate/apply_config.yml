@@ -2,10 +2,10 @@
 # Runbook: docs/runbooks/pull-request.md
 #
 # Requirements    You need an operator's login (docs/playbooks.md). The ansible-vault password is needed only for auth methods
-#                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after the removal
-#                 of a login. Without them, the playbook deletes no secret, and fails at its end if it should have. It also needs them to
+#                 that have a secret. SSH and sudo are needed only for the backups before the deletion of secrets and after a change
+#                 of access. Without them, a run that should delete secrets only revokes, and fails at its end. It also needs them to
 #                 stop encrypting backups to a removed or replaced PGP key, and fails at its end until that is done.
-# Options         -e new_backup=false skips these backups, and one that an earlier run still owes.
+# Options         -e new_backup=false skips both backups, and one that an earlier run still owes.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
 #                 (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
@@ -37,45 +37,48 @@
         name: vault_config
         tasks_from: validate
 
-    - name: Hold the lock while the service is changed
+    - name: Change the service, and take a backup whatever fails
       block:
-        - name: Take the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: lock
+        - name: Hold the lock while the service is changed
+          block:
+            - name: Take the lock
+              ansible.builtin.import_role:
+                name: vault_cluster
+                tasks_from: lock
 
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
-          register: vault_config_applied_inventory
+            - name: Check that the checkout is up to date, and record its commit
+              egi.secrets.applied_inventory:
+              run_once: true
+              register: vault_config_applied_inventory
 
-        - name: Stop encrypting backups to former operators
-          ansible.builtin.include_role:
-            name: backup
-            tasks_from: drop-recipients
-          when: vault_config_applied_inventory.compared
+            - name: Stop encrypting backups to former operators
+              ansible.builtin.include_role:
+                name: backup
+                tasks_from: drop-recipients
+              when: vault_config_applied_inventory.compared
 
-        - name: Apply the changes
-          ansible.builtin.import_role:
-            name: vault_config
-            tasks_from: review
+            - name: Apply the changes
+              ansible.builtin.import_role:
+                name: vault_config
+                tasks_from: review
 
-        - name: Create the keys of teams, and check their approvals
-          ansible.builtin.include_role:
-            name: team_secrets
-            tasks_from: configure
-          when: __vault_config_has_teams
+            - name: Create the keys of teams, and check their approvals
+              ansible.builtin.include_role:
+                name: team_secrets
+                tasks_from: configure
+              when: __vault_config_has_teams
+
+          always:
+            - name: Release the lock
+              ansible.builtin.import_role:
+                name: vault_cluster
+                tasks_from: unlock
 
       always:
-        - name: Release the lock
+        - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
           ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: unlock
-
-    - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
-      ansible.builtin.import_role:
-        name: vault_config
-        tasks_from: take-owed-backup
+            name: vault_config
+            tasks_from: take-owed-backup
 
     - name: Fail if a step has recorded a problem
       ansible.builtin.import_role:

@@ -80,7 +80,11 @@ class ActionModule(ActionBase):
     def _unread_files(self, declared: KnownVariables) -> Iterator[Finding]:
         """Find inventory files that Ansible ignores. In a shared inventory, they may belong to other roles."""
         sources = self.variables.get("ansible_inventory_sources") or ()
-        for message in unread_files.defaults(sources):
+        members = self.variables["groups"].get("vault", ())
+        lacking = []
+        with suppress(AnsibleError):  # a file cannot be decrypted
+            lacking = [host for host in members[:1] if "vault_node_fqdn" not in self.variables["hostvars"].raw_get(host)]
+        for message in unread_files.defaults(sources, lacking):
             yield Finding(message, fatal=False, ignored=True)
         for path, message in unread_files.variables(sources, self.variables["groups"]):
             yield Finding(message, fatal=False, ignored=unread_files.may_set(path, declared.specs))

@@ -5,7 +5,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import (
+    DeclarationError,
+    ReconcileError,
+    RefusedError,
+    SecretsError,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import MOUNT, lost_mount
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
@@ -53,8 +58,8 @@ class ActionModule(Operation):
     removed, but objects with users' data or logins only if `remove` names them. Other objects are not changed, and are
     returned as `foreign`. If the server refuses a write, undeclared roles and groups are still deleted, and the task fails.
 
-    The result `owed_backup` is not empty if this run or an earlier one has revoked access or generated a key, and no backup
-    was taken since. A task that fails while a backup is owed also returns it, and has its message in `unfinished`.
+    After a conflict or a failed backup, the run only revokes, and returns `waits`. The result `owed_backup` is not empty
+    if this run or an earlier one needs a backup that was not taken yet. A task that fails also returns it.
     """
 
     OPTIONS: ClassVar[specs.Spec] = {
@@ -82,7 +87,7 @@ class ActionModule(Operation):
         "lock_out_all_vos": {"type": "bool", "default": False},
         # If the run would destroy secrets, change nothing, and return `endangered`: the `id` and `change` of each object.
         "backup_first": {"type": "bool", "default": False},
-        # Postpone the changes that destroy secrets, and those that depend on them.
+        # That backup has failed. If the run would destroy secrets, it only revokes.
         "keep_secrets": {"type": "bool", "default": False},
         "accept_mount": {"type": "str", "default": ""},  # Accessor of a new mount that replaces a deleted one.
         # Also search entities, groups, aliases, token roles and auth methods for undeclared permissions.
@@ -114,15 +119,15 @@ class ActionModule(Operation):
         self._run: Run | None = None
         try:
             return self._configure(options)
-        except (DeclarationError, ReconcileError) as error:
-            run = self._run
-            if run and run.has_begun and run.backup.stamp:
-                message = "\n".join([str(error), *run.backup.warnings])
-                return {"failed": True, "changed": True, "msg": message, "unfinished": message, **_owed(run)}
-            is_refused = not run.has_begun if run else isinstance(error, DeclarationError)
-            if not is_refused or self.check_mode or options["strict"] or options["bundle"]:
-                raise
-            raise type(error)(f"{error}\nNothing was changed in the logins and policies. {guards.IF_URGENT}") from None
+        except SecretsError as error:
+            run, lines = self._run, [str(error)]
+            has_begun = bool(run and run.has_begun)
+            is_refusal = isinstance(error, (DeclarationError, ReconcileError) if run else DeclarationError)
+            if is_refusal and not (has_begun or self.check_mode or options["strict"] or options["bundle"]):
+                lines.append(f"Nothing was changed in the logins and policies. {guards.IF_URGENT}")
+            if not (run and run.backup.stamp):
+                raise ReconcileError("\n".join(lines)) from None
+            return {"failed": True, "changed": has_begun, "msg": "\n".join([*lines, *run.backup.warnings]), **_owed(run)}
 
     def _configure(self, options: dict[str, Any]) -> dict[str, Any]:
         declared = derived.added_to(options["declared"])
@@ -186,6 +191,7 @@ class ActionModule(Operation):
                 *policies.override_warnings(Path(options["policy_dir"]), declaration.templates),
             ],
             "problems": [*result.problems, *unrecorded],
+            "waits": result.plan.waits,
             "not_compared": not_compared,
             "moved": old.moved,
             "acted_as": name,
@@ -213,7 +219,13 @@ class ActionModule(Operation):
 
         Add a problem for each mount that was lost, and a note for each replacement mount that the operator has accepted.
         """
-        lost, accepted = users_path.record(server, declaration, recorded_mounts, accessor, check_mode=self.check_mode)
+        waits = (
+            result.plan.waits
+        )  # the checks would expect logins that are not written, and accept a policy that has drifted
+        accessor = "" if waits else accessor
+        lost, accepted = users_path.record(
+            server, declaration, recorded_mounts, accessor, check_mode=self.check_mode or waits
+        )
         problems = [*(f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()), *result.problems]
         notes = [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes], problems=problems)

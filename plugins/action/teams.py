@@ -6,7 +6,7 @@ from pathlib import Path
 from string import Template
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
@@ -39,6 +39,8 @@ class ActionModule(Operation):
         "version": {"type": "str", "default": ""},  # The variable `vault_version`. Empty for the default.
         # Look for people who have left all teams. This lists all entities, which is slow on a large cluster.
         "former_members": {"type": "bool", "default": True},
+        # The result `waits` of `configure`. The teams' mounts and policies may then be missing, or be the old ones.
+        "only_revoke": {"type": "bool", "default": False},
         # Only validate `teams`, `policies`, `roles` and `objects`. This needs no server and no login.
         "validate_only": {"type": "bool", "default": False},
         # The other declared policies: name, file, variables.
@@ -50,12 +52,17 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
+        backup = owed.Backup()
         try:
-            return self._configure(options)
+            return self._configure(options, backup) | {"owed_backup": backup.stamp}
         except DeclarationError as error:
             raise DeclarationError(f"{error} {guards.IF_URGENT}") from None
+        except SecretsError as error:
+            if not backup.stamp:
+                raise
+            return {"failed": True, "msg": str(error), "owed_backup": backup.stamp}
 
-    def _configure(self, options: dict[str, Any]) -> dict[str, Any]:
+    def _configure(self, options: dict[str, Any], backup: owed.Backup) -> dict[str, Any]:
         teams = declaration.read(options["teams"])
         declaration.refuse_server_without_approvals(teams, options["product"], options["version"])
         result = {
@@ -69,21 +76,20 @@ class ActionModule(Operation):
         leader, _ = active_node(arguments.connection(options))
         if not self.check_mode:
             leader = Api(leader.node, leader.ca_file, max(leader.timeout, _KEY_CREATION_TIMEOUT))
-        backup = owed.Backup()
+        applied = [] if options["only_revoke"] else teams
         with _login(options, leader) as server:
             former = upkeep.former_members(server, teams) if options["former_members"] else {}
             for entity in () if self.check_mode else former:
                 server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
-            created = [] if self.check_mode else upkeep.create_keys(server, teams, backup)
-            bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(teams) else []
+            created = [] if self.check_mode else upkeep.create_keys(server, applied, backup)
+            bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(applied) else []
         messages = [f"The key {name} was created." for name in created] + backup.warnings
         messages += [
             f"{subject} is in no team any more, and their tokens {'would be' if self.check_mode else 'were'} revoked. For "
             f"the secrets to rotate, run egi.secrets.operate.ask_audit -e rotate=true -e path=teams -e person={subject}"
             for subject in former.values()
         ]
-        result |= {"changed": bool(messages), "messages": messages, "created": created, "bypasses": bypasses}
-        return result | {"owed_backup": backup.stamp}
+        return result | {"changed": bool(messages), "messages": messages, "created": created, "bypasses": bypasses}
 
     def _validate(self, teams: list[declaration.Team], options: dict[str, Any]) -> None:
         texts = {}

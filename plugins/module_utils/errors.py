@@ -15,6 +15,7 @@ WRONG_BUNDLE = (
     "the configuration directory of a node, to the path in vault_cluster_bundle_file."
 )
 _MAX_PATH_SHOWN = 300  # characters; the folder of a user alone has about 90
+_LONGEST_LINE = 2000  # characters
 
 
 def shortened(path: str, *, cut: bool = True) -> str:
@@ -110,6 +111,11 @@ class BundleNotWrittenError(CeremonyError):
 
 class DeclarationError(SecretsError):
     """The inventory's declarations are not valid. The message has one sentence for each problem."""
+
+    def __init__(self, message: str) -> None:
+        """Shorten a line that quotes a huge value. Its beginning names the problem, and its end has the remedy."""
+        lines = message.split("\n")
+        super().__init__("\n".join(f"{each[:200]}…{each[-400:]}" if len(each) > _LONGEST_LINE else each for each in lines))
 
 
 class ReconcileError(SecretsError):

@@ -95,6 +95,15 @@ def test_passing_only_the_hosts_file_suggests_a_working_inventory_directory(tmp_
 
 
 @pytest.mark.long
+def test_an_inventory_without_the_file_for_the_defaults_says_how_to_add_it(tmp_path):
+    (tmp_path / "hosts.yml").write_text("vault: {hosts: {one.invalid: {ansible_connection: local}}}")
+
+    code, output = play_input_check(tmp_path, "", playbook="egi.secrets.operate.apply_config", inventory="hosts.yml")
+
+    assert (code, "with this line: plugin: egi.secrets.defaults" in output, "is undefined" in output) == (2, True, False)
+
+
+@pytest.mark.long
 def test_single_inventory_file_is_accepted_if_it_needs_no_defaults(tmp_path):
     assert play_input_check(tmp_path, "", inventory="inventory/hosts.yml")[0] == 0
 

@@ -108,12 +108,13 @@
   old: 'path "secrets/{{identity.groups.names.${group}.metadata.folder}}'
   new: "# ${group}\npath \"secrets/vos"
   test: tests/integration/reconcile/test_programs.py::test_service_accounts_vo_access_excludes_its_lockers_and_other_users_of_its_client
-- fault: A role of a replaced CA keeps the permissions that the inventory has removed
-  promise: docs/engines.md, "It still updates and deletes the roles there"
-  file: plugins/plugin_utils/reconcile/skipping.py
-  old: ' and (step.action == "create" or not self._has_the_declared_fields())'
-  new: ""
-  test: tests/integration/reconcile/test_conflicts.py::test_roles_of_a_replaced_ca_are_narrowed_and_deleted_but_not_created
+- fault: A run that must wait writes a policy, and opens a denied secret
+  promise: docs/declarations.md, "If a run must wait"
+  file: plugins/plugin_utils/reconcile/waiting.py
+  old: step.declared.access and (
+  new: (
+  test: tests/integration/reconcile/test_keep_secrets.py::test_a_denied_secret_stays_closed_while_its_conversion_waits
+
 - fault: Another claim gives users the folders of others
   promise: docs/other-providers.md
   file: plugins/plugin_utils/reconcile/planner.py
@@ -242,8 +243,8 @@
   test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
 - fault: Operators are locked out by a mistake in how they log in
   promise: docs/design.md, "Login changes are tested on a copy"
-  file: plugins/plugin_utils/reconcile/apply.py
-  old: critical = {step.ident for step in self._planner.login_changes(plan)}
+  file: plugins/plugin_utils/reconcile/planner.py
+  old: critical = _login_changes(given, plan, options)
   new: critical = set()
   test: tests/integration/reconcile/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
 - fault: A run leaves the operator's login behind, with which anybody could configure
@@ -369,8 +370,8 @@
 - fault: A refused write leaves a deleted role in place.
   promise: docs/declarations.md
   file: plugins/plugin_utils/reconcile/write.py
-  old: "self._try(_removals(steps, \"role\"), self._delete)"
-  new: "self._try([] if self.failed else _removals(steps, \"role\"), self._delete)"
+  old: "self.delete(steps, [\"role\"])"
+  new: "self.delete([] if self.failed else steps, [\"role\"])"
   test: tests/integration/reconcile/test_declarations.py::test_a_failed_write_holds_back_no_revocation_and_deletes_no_data
 - fault: A mount is deleted after a refused write.
   promise: docs/declarations.md
@@ -381,8 +382,8 @@
 - fault: A role for a new issuer accepts the tokens of the old one.
   promise: docs/declarations.md
   file: plugins/plugin_utils/reconcile/write.py
-  old: "return not missing.isdisjoint(needs)"
-  new: "return False"
+  old: "return needs"
+  new: "return set()"
   test: tests/integration/reconcile/test_declarations.py::test_no_role_is_written_for_settings_that_were_refused
 - fault: A checker may place and release holds.
   promise: docs/access.md, service checker

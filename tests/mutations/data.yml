@@ -15,8 +15,8 @@
 - fault: A VO that the inventory lost loses its secrets
   promise: docs/runbooks/show-drift.md
   file: plugins/plugin_utils/reconcile/plan.py
-  old: if f"vo:{name}" in removable]
-  new: "]"
+  old: "if str(vo) in removable:"
+  new: "if True:"
   test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: What is declared can be named for removal at the same time, and is emptied
   promise: docs/variables.md, vault_config_remove
@@ -382,6 +382,6 @@
 - fault: No backup has a key that a run has generated
   promise: docs/engines.md, "A run that has generated a key"
   file: plugins/plugin_utils/reconcile/backups.py
-  old: " or plan.generates_keys"
+  old: " or plan.new_keys"
   new: ""
   test: tests/integration/reconcile/test_new_keys.py::test_the_backup_after_a_run_has_its_new_key

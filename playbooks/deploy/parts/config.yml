@@ -8,45 +8,48 @@
   vars:
     vault_cluster_lock_required: false
   tasks:
-    - name: Hold the lock while the service is changed
+    - name: Change the service, and take a backup whatever fails
       block:
-        - name: Take the lock
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: lock
-          run_once: true
+        - name: Hold the lock while the service is changed
+          block:
+            - name: Take the lock
+              ansible.builtin.import_role:
+                name: vault_cluster
+                tasks_from: lock
+              run_once: true
 
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
-          register: vault_config_applied_inventory
+            - name: Check that the checkout is up to date, and record its commit
+              egi.secrets.applied_inventory:
+              run_once: true
+              register: vault_config_applied_inventory
 
-        - name: Stop encrypting backups to former operators
+            - name: Stop encrypting backups to former operators
+              ansible.builtin.include_role:
+                name: backup
+                tasks_from: drop-recipients
+              when: vault_config_applied_inventory.compared
+
+            - name: Configure auth methods, policies, VOs and quotas
+              ansible.builtin.import_role:
+                name: vault_config
+                tasks_from: deploy
+
+          always:
+            - name: Release the lock
+              ansible.builtin.import_role:
+                name: vault_cluster
+                tasks_from: unlock
+
+        - name: Record legacy logins on nodes that have joined since the migration
           ansible.builtin.include_role:
-            name: backup
-            tasks_from: drop-recipients
-          when: vault_config_applied_inventory.compared
-
-        - name: Configure auth methods, policies, VOs and quotas
-          ansible.builtin.import_role:
-            name: vault_config
-            tasks_from: deploy
+            name: migration
+            tasks_from: watch-new-nodes
+          vars:
+            migration_moved: "{{ vault_config_outcome.moved }}"
+          when: vault_config_outcome.moved | default(0) > 0
 
       always:
-        - name: Release the lock
+        - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
           ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: unlock
-
-    - name: Record legacy logins on nodes that have joined since the migration
-      ansible.builtin.include_role:
-        name: migration
-        tasks_from: watch-new-nodes
-      vars:
-        migration_moved: "{{ vault_config_outcome.moved }}"
-      when: vault_config_outcome.moved | default(0) > 0
-
-    - name: Take a backup, so that a restore neither brings back revoked access nor loses a new key
-      ansible.builtin.import_role:
-        name: vault_config
-        tasks_from: take-owed-backup
+            name: vault_config
+            tasks_from: take-owed-backup

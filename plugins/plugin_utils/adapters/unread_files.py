@@ -13,17 +13,23 @@ from ansible_collections.egi.secrets.plugins.module_utils.common.file_types impo
 _DEFAULTS_PLUGIN_RE = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
 
 
-def defaults(sources: Iterable[str]) -> Iterator[str]:
-    """Yield a message if -i points to a single file, so that Ansible misses the egi.secrets.defaults file next to it."""
+def defaults(sources: Iterable[str], lacking: Collection[str] = ()) -> Iterator[str]:
+    """Yield a message if the file for the plugin egi.secrets.defaults is not read. The members `lacking` have no name."""
     paths = [Path(source) for source in sources]
     if any(enables_defaults_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
-    for folder in dict.fromkeys(path.parent for path in paths if is_file(path)):
-        for file in filter(enables_defaults_plugin, sorted(folder.glob("*.y*ml"))):
-            yield (
-                f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
-                f"vault_node_fqdn have no default without it. Pass the folder instead: -i {folder}"
-            )
+    folders = dict.fromkeys(path.parent for path in paths if is_file(path))
+    unread = [file for folder in folders for file in filter(enables_defaults_plugin, sorted(folder.glob("*.y*ml")))]
+    for file in unread:
+        yield (
+            f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
+            f"vault_node_fqdn have no default without it. Pass the folder instead: -i {file.parent}"
+        )
+    if lacking and not unread:
+        yield (
+            "The inventory has no file defaults.yml, so variables such as vault_node_fqdn have no default. Create it in "
+            "the inventory's folder, with this line: plugin: egi.secrets.defaults"
+        )
 
 
 def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> Iterator[tuple[Path, str]]:

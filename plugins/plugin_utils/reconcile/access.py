@@ -22,6 +22,7 @@ from .plan import COMPARE, Plan, Step
 Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
 
+DENY = "deny"
 EVERY_TOKEN = "every token and locker"  # noqa: S105
 ROLES_OF_OPERATORS = tuple(Ident("role", f"{OPERATORS_AUTH}/{name}") for name in OPERATORS_ROLES)
 _CHECK_IN_AUTH_PATHS = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
@@ -40,7 +41,10 @@ _REVOKE_ADVICE = (
 
 @dataclass(frozen=True)
 class Change:
-    """Capabilities that a user or group gains or loses on some paths, and the policies that grant them."""
+    """Capabilities that a user or group gains or loses on some paths, and the policies that grant them.
+
+    With the capability `DENY`, a gain is a deny rule that is removed, and a loss is a new one.
+    """
 
     who: str
     gains: bool
@@ -103,18 +107,11 @@ def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
     found = []
     for who in sorted(who for who in {*old, *new} if old[who] != new[who]):
         had, has = _permissions(old[who], old_baseline[who]), _permissions(new[who], new_baseline[who])
-        found += _grouped(who, {permission: has[permission] for permission in has.keys() - had.keys()}, gains=True)
-        found += _grouped(who, {permission: had[permission] for permission in had.keys() - has.keys()}, gains=False)
+        for rules, others, is_new in ((has, had, True), (had, has, False)):
+            differing = {rule: name for rule, name in rules.items() if rule not in others}
+            found += _grouped(who, {rule: name for rule, name in differing.items() if rule[1] != DENY}, gains=is_new)
+            found += _grouped(who, {rule: name for rule, name in differing.items() if rule[1] == DENY}, gains=not is_new)
     return sorted(found, key=lambda change: not change.gains)
-
-
-def closed_logins(plan: Plan) -> list[Step]:
-    """Return the steps that remove an auth method, its settings, a role, or a user or client that a role accepted."""
-    return [
-        step
-        for step in plan.steps
-        if step.ident.kind in ("auth", "config", *LOGINS) and (step.action == "remove" or _accepts_fewer(step))
-    ]
 
 
 def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
@@ -123,7 +120,8 @@ def lingering_permissions(declared: Iterable[DeclaredObject], plan: Plan) -> lis
     A token keeps the names of the policies that it got at the login. Only changes of a policy or a group apply at once.
     """
     before, after = _objects_before_and_after(declared, plan)
-    closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
+    removed = plan.removed
+    closed = removed | {step.ident for step in plan.steps if step.ident.kind in LOGINS and _accepts_fewer(step)}
     found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
     for role, step in ((step.ident, step) for step in plan.steps if step.ident.kind in LOGINS):
         # Removing an auth method revokes all its tokens, so no permissions linger.
@@ -152,6 +150,9 @@ def _objects_before_and_after(declared: Iterable[DeclaredObject], plan: Plan) ->
     before = dict(after)
     for step in plan.steps:
         before[step.ident] = {} if step.action in ("create", COMPARE) else {**after.get(step.ident, {}), **step.before}
+        if step.ident in plan.unwritten:  # a role that only loses users
+            after[step.ident] = step.declared.content if step.declared else {}
+            before[step.ident] = {**after[step.ident], **step.before}
     return before, after
 
 

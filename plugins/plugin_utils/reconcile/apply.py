@@ -5,23 +5,22 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.common.polling import retry
-from ...module_utils.errors import RefusedError, SecretsError
+from ...module_utils.errors import ReconcileError, RefusedError, SecretsError
 from ..api.server import Server
 from ..api.transport import Secret
-from . import access, backups, budgets, guards, mounts, operator_tokens, owed
+from . import access, backups, budgets, guards, mounts, operator_tokens, owed, planner, report
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
 from .candidate import Candidate, copies, required_capabilities
 from .declare import Declaration
 from .live import Live
-from .objects import MOUNTED, DeclaredObject, Ident
-from .plan import NO_CHANGES, Plan, Step
-from .planner import Planned, Planner
+from .objects import INNER, MOUNTED, DeclaredObject, Ident
+from .plan import NO_CHANGES, Plan, Reason, Step, Why
+from .planner import Options, Planned
 from .write import Writer
 
 VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
-_FETCHED_URL_FIELDS = ("oidc_discovery_url", "jwks_url", "jwks_pairs")  # the server connects to these when they are written
 
 
 @dataclass(frozen=True)
@@ -50,12 +49,7 @@ class Run:
         server: the active node's API, with a token that may change the configuration.
         declaration: the declared configuration.
         jwt: an operator's access token, to test changes of the operators' login; may be empty.
-        access_only: write only what operators need to log in, and remove nothing.
-        lock_out_all_vos: allow a plan that removes a login of each VO.
-        isolated: the server cannot reach the identity provider, so skip the provider's settings and the login test.
-        test_login: test a change of the operators' login on a copy first. A temporary server does not need that.
-        backup_first: if the plan destroys secrets, change nothing, so that the caller can take a backup and run again.
-        keep_secrets: that backup has failed, so destroy no secret.
+        options: the fields of `planner.Options`.
 
     Attributes:
         backup: the backup that this run or an earlier one owes.
@@ -63,36 +57,13 @@ class Run:
         has_begun: whether the run may have changed the configuration.
     """
 
-    def __init__(
-        self,
-        server: Server,
-        declaration: Declaration,
-        jwt: Secret,
-        *,
-        access_only: bool,
-        lock_out_all_vos: bool = False,
-        isolated: bool = False,
-        test_login: bool = True,
-        backup_first: bool = False,
-        keep_secrets: bool = False,
-    ) -> None:
+    def __init__(self, server: Server, declaration: Declaration, jwt: Secret, **options: bool) -> None:
         self.backup = owed.Backup()
         self.owed_before = self.has_begun = False
-        self.backup_first = backup_first
-        self.isolated = isolated
         self.server = server
         self.declaration = declaration
         self.jwt = jwt
-        self.access_only = access_only
-        self._planner = Planner(
-            server,
-            declaration,
-            has_jwt=bool(jwt.reveal()),
-            access_only=access_only,
-            lock_out_all_vos=lock_out_all_vos,
-            test_login=test_login and not isolated,
-            keep_secrets=keep_secrets,
-        )
+        self.options = Options(**options)
 
     def run(self, *, check_mode: bool) -> Result:
         """Plan the changes, and apply them unless in check mode.
@@ -102,24 +73,26 @@ class Run:
             ReconcileError: the server refused a write, or a change of the operators' login is untested or failed its test.
             NodeError: the server refused a read or did not respond.
         """
-        planned = self._planner.make(check_mode=check_mode)
-        if self.backup_first and not check_mode and (endangered := backups.endangered(planned.whole)):
+        is_whole = not self.options.access_only
+        if is_whole and not check_mode:
+            self.backup = owed.Backup(owed.read(self.server, owed.BACKUP))
+            self.owed_before = bool(self.backup.stamp)
+        has_jwt = bool(self.jwt.reveal())
+        planned = planner.make(self.server, self.declaration, self.options, has_jwt=has_jwt, check_mode=check_mode)
+        plan, problems = planned.plan, list[str]()
+        if self.options.backup_first and not check_mode and (endangered := backups.endangered(plan)):
             return Result(NO_CHANGES, changed=False, notes=[], endangered=endangered)
-        is_pending = not self.access_only and bool(owed.read(self.server, owed.REVOCATION))
-        revokes = is_pending or (not self.access_only and access.removes_an_operator(planned.plan))
-        needs_backup = is_pending or (not self.access_only and backups.is_needed_after(planned.whole))
-        changes, problems = planned.changes, []
+        is_pending = is_whole and bool(owed.read(self.server, owed.REVOCATION))
+        revokes = is_pending or (is_whole and access.removes_an_operator(plan))
         if check_mode:
-            self.backup = owed.Backup(owed.UNRECORDED if needs_backup else "")
+            self.backup = owed.Backup(owed.UNRECORDED if is_pending or (is_whole and backups.is_needed_after(plan)) else "")
             notes = ["The tokens of removed operators would be revoked."] if revokes else []
-            return self._described(planned, notes, [], changed=changes or revokes)
+            return self._described(planned, plan, notes, [], changed=planned.changes or revokes)
 
-        self.backup = owed.Backup("" if self.access_only else owed.read(self.server, owed.BACKUP))
-        self.owed_before = bool(self.backup.stamp)
         if is_pending:  # the run that has left it may be of a release that did not record its backup
             self.backup.record(self.server)
         try:
-            problems += self._apply(planned, needs_backup=needs_backup) if changes else []
+            plan, problems = self._apply(planned) if planned.changes else (plan, problems)
         except SecretsError:
             with suppress(SecretsError):  # the next run repeats it
                 if revokes:
@@ -129,85 +102,121 @@ class Run:
             notes = operator_tokens.revoke(self.server) if revokes else []
         except SecretsError as error:
             notes = []
-            problems.append(f"The tokens of removed operators may still be valid. {error} Run this again.")
-        if not self.access_only:
+            problems.append(operator_tokens.not_revoked(error, plan))
+        if is_whole:
             ledgers.record_version(self.server)
-        return self._described(planned, [*notes, *self.backup.warnings], problems, changed=changes or revokes)
+        return self._described(planned, plan, [*notes, *self.backup.warnings], problems, changed=planned.changes or revokes)
 
-    def _described(self, planned: Planned, more_notes: list[str], more_problems: list[str], *, changed: bool) -> Result:
-        """Return the result with the changes inside the mounts, which only the run may know, and with notes on its plan."""
-        plan, contents, declared = planned.whole, planned.contents, planned.declared
-        notes = [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
-        notes += [*access.lingering_permissions([*declared, *contents.objects], plan), *contents.notes(plan.removed)]
+    def _described(self, planned: Planned, plan: Plan, notes: list[str], problems: list[str], *, changed: bool) -> Result:
+        """Return the result with all messages. `plan` has the changes that were made, or would be."""
+        notes = [*planned.notes, *notes]
+        notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
+        notes += access.lingering_permissions(planned.declaration.all_objects(planned.live.accessors), plan)
         notes += backups.warnings(plan)
-        if self.isolated:
-            skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._is_skipped(each)]
-            untried = ", ".join([*skipped, "the test of the operators' login"])
+        if self.options.isolated:
+            skipped = (ident.name for ident, reason in plan.unwritten.items() if reason.why is Why.ISOLATED)
+            untried = ", ".join([*(f"the settings of auth/{path}" for path in skipped), "the test of the operators' login"])
             notes.append(f"Not tested, because the server cannot reach the identity provider: {untried}.")
-        problems = [*planned.problems, *more_problems, *contents.problems()]
-        if waiting := sorted(planned.skipped | contents.waiting):
-            problems.append(f"The run skips these objects because of a conflict: {', '.join(map(str, waiting))}.")
-        return Result(plan, changed, [*planned.notes, *more_notes, *notes], problems)
-
-    def _is_skipped(self, declared: DeclaredObject) -> bool:
-        return self.isolated and any(declared.content.get(name) for name in _FETCHED_URL_FIELDS)
+        return Result(plan, changed, notes, [*report.problems(plan), *planned.problems, *problems])
 
     # --- changes -------------------------------------------------------------------------------------------------------
 
-    def _apply(self, planned: Planned, *, needs_backup: bool) -> list[str]:
-        """Apply a plan, and return a message for each object that is still not as declared."""
-        plan, live, stored, managed, contents = planned.plan, planned.live, planned.stored, planned.managed, planned.contents
+    def _apply(self, planned: Planned) -> tuple[Plan, list[str]]:
+        """Apply a plan. Return what was applied, and a message for each written object that is still not as declared."""
+        plan, live = planned.plan, planned.live
         mount = Ident("mount", ledgers.MOUNT)
         first = [step for step in plan.steps if step.ident == mount and step.action == "create"]
         for step in first:  # the ledger cannot be written until its mount exists
             mounts.enable(self.server, mount, step.after)
             self._wait_for_versions(mount.name)
-        steps = [
-            step for step in plan.steps if step not in first and not (step.declared and self._is_skipped(step.declared))
+        steps = [step for step in plan.steps if step not in first]
+        stored = self._prepare(planned)
+
+        writer = Writer(self.server, live, planned.critical)
+        writer.write((step for step in steps if step.ident not in plan.upgraded), MOUNTED)
+        mounted = lives.read(self.server, [], ()) if any(step.ident.kind in MOUNTED for step in steps) else live
+        if any(step.ident.kind == "auth" for step in steps):
+            live.accessors = mounted.accessors
+            steps = _with_accessors(steps, planned.declaration.all_objects(live.accessors))
+            guards.refuse_unknown_fields(self.server, plan, mounted)
+        writer.convert(steps, plan.upgraded)
+        writer.apply(steps, self.declaration.vo_folder, lambda: self._write_contents(planned, writer, mounted))
+
+        applied = plan.without(writer.unwritten)
+        applied = replace(applied, unwritten={**applied.unwritten, **writer.unwritten})  # a waiting role can be refused too
+        written = [step for step in steps if step.ident in writer.done]
+        has_contents = any(step.ident.kind in INNER for step in written)
+        again = planned.contents.compare(self.server, mounted) if has_contents else planned.found
+        managed = plans.with_names(planned.managed, [ident for ident in plan.new_keys if ident in writer.done])
+        whole = [step for step in written if step.ident not in plan.unwritten]
+        fingerprints = again.fingerprints | planned.found.fingerprints | stored.fingerprints  # none is ever replaced
+        ledgers.write(
+            self.server, stored, plans.without_removed(managed, applied), _hashes(whole, stored.hashes), fingerprints
+        )
+        if writer.failed:
+            raise ReconcileError("\n".join(report.problems(applied)))
+        unchanged = self._read_back([step.declared for step in written if step.declared and step.ident.kind not in INNER])
+        updates = (step for step in again.plan.steps if step.action == "update" and step.ident in writer.done)
+        unchanged |= {step.ident: sorted(step.after) for step in updates if step.ident not in plan.unwritten}
+        return applied, [
+            *(
+                again.plan.unwritten[ident].message
+                for ident in sorted(again.conflicts.keys() & writer.done - plan.unwritten.keys())
+            ),
+            *(
+                f"{ident} was written, but the server does not return the declared value of {', '.join(names)}. "
+                "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
+                for ident, names in unchanged.items()
+            ),
         ]
-        critical = {step.ident for step in self._planner.login_changes(plan)}
-        during = plans.with_names(managed, copies(critical)) if critical else managed
+
+    def _prepare(self, planned: Planned) -> ledgers.Ledger:
+        """Test the operators' login, and record what the next run needs if this one is killed. Return the ledger."""
+        plan, before, critical = planned.plan, planned.stored, planned.critical
+        during = plans.with_names(planned.managed, copies(critical)) if critical else planned.managed
         # No secret matches an empty hash, so the next run repeats an interrupted write, also with the earlier secret.
-        changing = {f"{step.ident}:{key}" for step in steps for key in step.after} & stored.hashes.keys()
-        before, stored = stored, ledgers.write(self.server, stored, during, stored.hashes | dict.fromkeys(changing, ""))
+        changing = {f"{step.ident}:{key}" for step in plan.steps for key in step.after} & before.hashes.keys()
+        stored = ledgers.write(self.server, before, during, before.hashes | dict.fromkeys(changing, ""))
         if critical:
             try:
-                self._test_login(critical, live)
+                self._test_login(planned)
             except SecretsError:
                 with suppress(SecretsError):  # nothing was created, so the ledger must not list it
                     ledgers.write(self.server, stored, before.managed, before.hashes)
                 raise
-
         self.has_begun = True
-        if needs_backup:
+        if not self.options.access_only and backups.is_needed_after(plan):
             self.backup.record(self.server)
         if access.removes_an_operator(plan):
             owed.record(self.server, owed.REVOCATION)
-        writer = Writer(self.server, live, critical)
-        writer.write(steps, MOUNTED)
-        if any(step.ident.kind == "auth" for step in steps):
-            mounted = lives.read(self.server, [], ())
-            live.accessors = mounted.accessors
-            steps = self._with_accessors(steps, live)
-            guards.refuse_unknown_fields(self.server, steps, mounted)
-        writer.apply(steps, [f"{self.declaration.vo_folder}/{name}/" for name in plan.removed_vos], contents.apply)
+        return stored
 
-        done = [step for step in steps if step.ident in writer.done]
-        applied = replace(plan, steps=done, removed_vos=[] if writer.failed else plan.removed_vos)
-        remaining = plans.without_removed(managed, applied) | contents.managed()
-        ledgers.write(self.server, stored, remaining, _hashes(done, stored.hashes), contents.fingerprints)
-        writer.raise_failures(contents.added_to(replace(plan, steps=steps)).steps)
-        unchanged = self._read_back([step.declared for step in done if step.declared]) | contents.unchanged
-        return [
-            f"{ident} was written, but the server does not return the declared value of {', '.join(names)}. "
-            "Declare the value as the server returns it. See docs/declarations.md#troubleshooting."
-            for ident, names in unchanged.items()
-        ]
+    def _write_contents(self, planned: Planned, writer: Writer, mounted: Live) -> None:
+        """Apply the changes inside mounts and auth methods. Those of a new mount are compared only now."""
+        contents, steps = planned.contents, [step for step in planned.plan.steps if step.ident.kind in INNER]
+        if not steps:
+            return
+        created = mounted.mounted.keys() - planned.live.present
+        new = {step.ident for step in steps if step.declared and contents.places[step.ident].mount in created}
+        with contents.permissions(self.server, mounted):
+            if new:
+                found = contents.compare(self.server, mounted)
+                invalid = {ident: Reason(Why.REFUSED, f"{ident}: {' '.join(each)}") for ident, each in found.invalid.items()}
+                reasons = {**found.plan.unwritten, **found.unreadable(), **invalid}
+                writer.unwritten |= {ident: reasons[ident] for ident in new & reasons.keys()}
+                writer.done |= new - reasons.keys() - {step.ident for step in found.plan.steps}  # as declared by default
+                steps = [
+                    *(step for step in steps if step.ident not in new),
+                    *(s for s in found.plan.steps if s.ident in new),
+                ]
+            writer.delete(steps, INNER)
+            for kind in INNER:
+                writer.write(steps, [kind], lambda step: contents.write(self.server, step))
 
     def _read_back(self, written: Sequence[DeclaredObject]) -> dict[Ident, list[str]]:
         """Return the fields that did not take their values, by object."""
         live = lives.read(self.server, written, {each.ident.auth for each in written} - {""}) if written else Live()
-        budgets.ignore_write_block(live, self._planner.declared(live.accessors))
+        budgets.ignore_write_block(live, self.declaration.all_objects(live.accessors))
         unchanged = {}
         for each in written:
             _, after = plans.field_changes(each, live.content.get(each.ident, {}))
@@ -215,10 +224,14 @@ class Run:
                 unchanged[each.ident] = names
         return unchanged
 
-    def _test_login(self, critical: set[Ident], live: Live) -> None:
-        declared = {each.ident: each for each in self._planner.declared(live.accessors)}
+    def _test_login(self, planned: Planned) -> None:
+        """Test the login as it will be after the run, in which the settings of its auth method can wait."""
+        live = planned.live
+        declared = {each.ident: each for each in planned.declaration.all_objects(live.accessors)}
+        for ident in planned.plan.unwritten.keys() & live.content.keys() & declared.keys():
+            declared[ident] = plans.as_stored(declared[ident], live.content[ident])
         required = dict(required_capabilities(self.declaration.objects))
-        Candidate(self.server, self.jwt, declared, critical, required).test()
+        Candidate(self.server, self.jwt, declared, planned.critical, required).test()
 
     def _wait_for_versions(self, mount: str) -> None:
         """Wait until the server has converted a new KV mount to version 2."""
@@ -229,10 +242,11 @@ class Run:
             pause=0.05,
         )
 
-    def _with_accessors(self, steps: Iterable[Step], live: Live) -> list[Step]:
-        """Return the steps with the accessors of new auth methods in the policies."""
-        declared = {each.ident: each for each in self._planner.declared(live.accessors)}
-        return [replace(step, declared=declared.get(step.ident, step.declared)) for step in steps]
+
+def _with_accessors(steps: Iterable[Step], declared: Iterable[DeclaredObject]) -> list[Step]:
+    """Return the steps with the accessors of new auth methods in the policies."""
+    policies = {each.ident: each for each in declared if each.ident.kind == "policy"}
+    return [replace(step, declared=policies.get(step.ident, step.declared)) for step in steps]
 
 
 def _hashes(done: Iterable[Step], stored: Mapping[str, str]) -> dict[str, str]:

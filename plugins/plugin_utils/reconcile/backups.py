@@ -1,21 +1,25 @@
 """Decides whether a plan needs a backup before it, or after it. Pure functions."""
 
-from .access import closed_logins
-from .objects import Ident
+from .objects import LOGINS, Ident
 from .plan import COMPARE, Plan, Step
 
 _DEFAULT_VERSIONS = 10  # what the server keeps if max_versions is 0
 
 
 def is_needed_after(plan: Plan) -> bool:
-    """Return whether the restore of an older backup would bring back revoked access, or lose a new key."""
-    may_close_login = any(step.action == COMPARE and step.ident.kind == "certs" for step in plan.steps)
-    return bool(closed_logins(plan) or may_close_login or plan.removed_vos or plan.generates_keys)
+    """Return whether the restore of an older backup could bring back revoked access or deleted secrets, or lose a key."""
+    return bool(any(map(can_remove_a_right, plan.steps)) or endangered(plan) or plan.new_keys)
+
+
+def can_remove_a_right(step: Step) -> bool:
+    """Return whether a step changes or deletes a login, role, group or policy. Even a new rule can outrank an old one."""
+    kind = "role" if step.ident.kind == "object" and "/roles/" in step.ident.name else step.ident.kind
+    return step.action != "create" and kind in ("auth", "config", *LOGINS, "group", "policy")
 
 
 def endangered(plan: Plan) -> dict[Ident, str]:
     """Return the objects whose change destroys secrets, and what happens to these secrets."""
-    deleted = [*sorted(each for each in plan.removed if each.kind == "mount"), *(Ident("vo", vo) for vo in plan.removed_vos)]
+    deleted = sorted(each for each in plan.removed if each.kind in ("mount", "vo"))
     return {
         **dict.fromkeys(deleted, "deleted"),
         **dict.fromkeys(plan.upgraded, "converted to KV version 2"),

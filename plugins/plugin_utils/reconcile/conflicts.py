@@ -1,7 +1,7 @@
 """Finds objects that the server has in a form that no run can turn into the declared one.
 
-Anybody with a root token can cause such a conflict, so it must not delay a revocation. A run skips the object (skipping.py),
-applies the rest, and fails at its end. engines/contents.py finds the conflicts inside mounts.
+Anybody with a root token can cause such a conflict, so it must not delay a revocation. A run then only revokes
+(waiting.py), and fails at its end. engines/contents.py finds the conflicts inside mounts.
 """
 
 from collections.abc import Iterator
@@ -9,16 +9,18 @@ from collections.abc import Iterator
 from ..api.server import Server
 from .live import Live
 from .objects import MOUNTED, Ident, about, api_path, quota_target
-from .plan import Plan, Step
+from .plan import Plan, Reason, Step, Why
+
+_OF_THE_SERVICE = ("mount:secrets", "mount:operations", "auth:jwt", "auth:oidc", "auth:vo", "auth:approle")
 
 
-def find(server: Server, plan: Plan, live: Live) -> dict[Ident, list[str]]:
-    """Return the messages about each object that is in conflict."""
+def find(server: Server, plan: Plan, live: Live) -> dict[Ident, Reason]:
+    """Return the reason for each object that is in conflict."""
     has_new_target = any(step.ident.kind == "quota" and {"path", "role"} & step.after.keys() for step in plan.steps)
     others = [ident for ident in plan.foreign if ident.kind == "quota" and has_new_target]
     limited = {quota_target(server.read(api_path(ident)) or {}): ident for ident in others}
     found = {step.ident: [*_of_mount(step, live), *_of_fields(step), *_of_quota(step, limited)] for step in plan.steps}
-    return {ident: [about(ident, each) for each in messages] for ident, messages in found.items() if messages}
+    return {ident: Reason(Why.CONFLICT, about(ident, " ".join(messages))) for ident, messages in found.items() if messages}
 
 
 def in_the_way(step: Step, live: Live) -> list[Ident]:
@@ -38,12 +40,22 @@ def _of_mount(step: Step, live: Live) -> Iterator[str]:
     if step.action != "update" or step.ident.kind not in MOUNTED:
         return
     if "type" in step.after:
+        has = f"the type {step.before['type']}"
+        yield f"it has {has}, but {step.after['type']} is declared. A type cannot be changed. {_remedy(step.ident, has)}"
+    elif "version" in step.after.get("options", {}) and step.before["options"]["version"] == "2":
+        remedy = _remedy(step.ident, "the type kv-v2 and rules with data/,")
         yield (
-            f"it has the type {step.before['type']}, but {step.after['type']} is declared. The type cannot be changed "
-            "without losing the content. Declare the type that it has or another path, or restore a backup."
+            f"it has KV version 2, which cannot be downgraded. Its secrets are below {step.ident.name}/data/ now, so rules "
+            f"without data/ no longer match, not even deny rules. {remedy}"
         )
-    elif step.ident.kind == "mount" and step.before.get("options", {}).get("version") == "2":
-        yield "it has KV version 2, which cannot be downgraded. Declare version 2 or another path, or restore a backup."
+
+
+def _remedy(ident: Ident, present: str) -> str:
+    if str(ident) not in _OF_THE_SERVICE:
+        return f"Declare {present} or another path, or restore a backup."
+    if ident.kind == "auth":
+        return f"The service needs this path. Run `bao auth disable {ident.name}`, and then egi.secrets.site."
+    return "The service needs this mount as it was. Restore a backup: docs/runbooks/lost-mount.md#restore-the-secrets."
 
 
 def _of_fields(step: Step) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """Detects plans that the server cannot apply, or that are probably caused by a typing mistake."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
@@ -13,9 +13,9 @@ from .conflicts import in_the_way
 from .fields import JWT_TYPES, unknown_field
 from .ledger import MOUNT, VOS, Ledger
 from .live import Live
-from .objects import MOUNTED, DeclaredObject, Ident, about, api_path, quota_target
+from .objects import INNER, MOUNTED, DeclaredObject, Ident, about, api_path, quota_target
 from .operator_clients import clients_of
-from .plan import Plan, Step
+from .plan import Plan, Reason
 
 # Ends the message of a refused run.
 IF_URGENT = (
@@ -24,19 +24,20 @@ IF_URGENT = (
 )
 
 
-def refuse_unknown_fields(server: Server, steps: Sequence[Step], live: Live) -> None:
+def refuse_unknown_fields(server: Server, plan: Plan, live: Live) -> None:
     """Refuse settings that the server would ignore, such as a misspelt limit of a role.
 
     The server lists the fields of an auth type only if a method of that type exists.
 
     Args:
         server: the API.
-        steps: the planned changes.
+        plan: the changes.
         live: the server's configuration.
 
     Raises:
         DeclarationError: an object has such a field.
     """
+    steps = [step for step in plan.steps if step.ident.kind not in INNER and step.ident not in plan.unwritten]
     existing = {ident.name: _family(each["type"]) for ident, each in live.content.items() if ident.kind == "auth"}
     new = {
         step.ident.name: _family(step.after["type"]) for step in steps if step.ident.kind == "auth" and "type" in step.after
@@ -57,11 +58,11 @@ def refuse_unknown_fields(server: Server, steps: Sequence[Step], live: Live) -> 
         raise DeclarationError("\n".join([*problems, "No role, policy or quota was written."]))
 
 
-def impossible_steps(plan: Plan, live: Live, conflicts: Mapping[Ident, list[str]]) -> Iterator[str]:
+def impossible_steps(plan: Plan, live: Live, conflicts: Mapping[Ident, Reason]) -> Iterator[str]:
     """Return the messages of the conflicts that refuse a run: the inventory itself causes them, or no run can work."""
-    for step in plan.steps:
+    for step in (step for step in plan.steps if step.ident in conflicts):
         if step.ident == Ident("mount", MOUNT) or any(other in plan.removed for other in in_the_way(step, live)):
-            yield from conflicts.get(step.ident, ())
+            yield conflicts[step.ident].message
 
 
 def missing_types(server: Server, plan: Plan) -> Iterator[str]:
@@ -124,6 +125,15 @@ def write_without_secret(plan: Plan, incomplete: Collection[Ident]) -> str:
     """Return an error message if a plan writes an object whose secret is unknown; otherwise an empty string."""
     written = ", ".join(str(step.ident) for step in plan.steps if step.ident in incomplete)
     return written and f"To change {written}, its secret is needed. Apply this with --ask-vault-pass."
+
+
+def untested_login(critical: Collection[Ident]) -> str:
+    """Return the error message for a run without an access token, if it changes these objects of the operators' login."""
+    changed = ", ".join(map(str, sorted(critical)))
+    return changed and (
+        f"This changes the operators' login ({changed}), which must be tested with an access token. Set OIDC_ACCESS_TOKEN "
+        "or a working OIDC_AGENT_ACCOUNT when you apply it."
+    )
 
 
 def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:

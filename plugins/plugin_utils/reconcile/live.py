@@ -7,7 +7,7 @@ from typing import Any
 from ..api.server import Server
 from .declare import BUILT_IN_MOUNTS, BUILT_IN_POLICIES
 from .mounts import live_content
-from .objects import DeclaredObject, Ident, api_path
+from .objects import MOUNTED, DeclaredObject, Ident, api_path
 
 _BUILT_IN_TYPES = (
     "system",
@@ -37,6 +37,11 @@ class Live:
     present: set[Ident] = field(default_factory=set)
     accessors: dict[str, str] = field(default_factory=dict)
     group_ids: dict[str, tuple[str, str]] = field(default_factory=dict)
+
+    @property
+    def mounted(self) -> dict[Ident, Mapping[str, Any]]:
+        """The content of the mounts and auth methods."""
+        return {ident: content for ident, content in self.content.items() if ident.kind in MOUNTED}
 
 
 def read(server: Server, declared: Iterable[DeclaredObject], auth_paths: Iterable[str]) -> Live:

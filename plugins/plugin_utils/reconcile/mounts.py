@@ -47,9 +47,10 @@ def changes(declared: Json, live: Json) -> tuple[dict[str, Any], dict[str, Any]]
         {key: declared[key] for key in ("type", "description") if key in declared}, live, TUNING, exact=False
     )
     before = {key: live.get(key) for key in after}
-    # An empty value deletes an option. The version of KV cannot be deleted.
-    options = live.get("options") or {}
-    wanted = {**dict.fromkeys(options.keys() - {"version"}, ""), **declared.get("options", {})}
+    # An empty value deletes an option. The version of KV cannot be deleted, and is 1 if it is not set.
+    implied = {"version": "1"} if declared.get("type") == live.get("type") == "kv" else {}
+    options = implied | (live.get("options") or {})
+    wanted = {**dict.fromkeys(options.keys() - {"version"}, ""), **implied, **declared.get("options", {})}
     if changed := {key: value for key, value in wanted.items() if value != options.get(key, "")}:
         before["options"], after["options"] = {key: options.get(key) for key in changed}, changed
     tuning = live.get("tune") or {}

@@ -14,7 +14,8 @@ from ..api.server import Server
 from ..api.transport import Secret
 from . import owed
 from .access import ROLES_OF_OPERATORS, subjects_of
-from .objects import api_path
+from .objects import Ident, api_path
+from .plan import Plan
 
 _APPROLE = "revoke-operators"
 _POLICY = f'{accessors.POLICY}path "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'
@@ -45,6 +46,17 @@ def revoke(server: Server) -> list[str]:
         raise ReconcileError(f"The server did not revoke {len(left)} of them.")
     owed.clear(server, owed.REVOCATION, stamp)
     return [f"Tokens of removed operators that were revoked: {len(found)}.", *listing.warnings]
+
+
+def not_revoked(error: SecretsError, plan: Plan) -> str:
+    """Return the message about a failed revocation, which logs in at the auth method `approle`."""
+    remedy = (
+        "Resolve the conflict of auth:approle, and run" if Ident("auth", "approle") in plan.unwritten else f"{error} Run"
+    )
+    return (
+        f"The tokens of removed operators may still be valid. {remedy} this again. To end them now, run "
+        "egi.secrets.operate.block_user."
+    )
 
 
 def _display_names(server: Server, role: str) -> set[str]:

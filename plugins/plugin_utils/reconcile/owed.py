@@ -11,7 +11,7 @@ from ..api.server import Server
 from .ledger import MOUNT
 
 REVOCATION = "revoke-operators"  # of the tokens of removed operators
-BACKUP = "backup-owed"  # after access was revoked, or a key was generated
+BACKUP = "backup-owed"  # see backups.is_needed_after
 UNRECORDED = "unrecorded"  # a stamp that no record has
 
 

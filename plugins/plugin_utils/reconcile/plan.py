@@ -1,13 +1,15 @@
 """Decides which changes turn the server's configuration into the declared one."""
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from enum import Enum, auto
 from typing import Any
 
 from . import mounts
 from .candidate import CANDIDATE_AUTH, DEFAULT
 from .compare import differences, in_declared_form
-from .fields import JWT_TYPES, ROLE_ID
+from .field_types import is_empty
+from .fields import JWT_TYPES, OLDER_NAMES, ROLE_ID
 from .ledger import VOS, Ledger, matches
 from .live import Live
 from .objects import KEPT_KINDS, KINDS, MOUNTED, DeclaredObject, Ident
@@ -23,7 +25,7 @@ class Step:
 
     Attributes:
         action: create, update, remove or `COMPARE`.
-        ident: identity of the object.
+        ident: identity of the object. The folder of a VO has the kind `vo`.
         declared: the declared object; None for a removal.
         before: the current values of the fields that differ.
         after: the new values of these fields.
@@ -36,6 +38,26 @@ class Step:
     after: Mapping[str, Any] = field(default_factory=dict)
 
 
+class Why(Enum):
+    """Why a run does not make an object as declared."""
+
+    CONFLICT = auto()  # no run can turn it into the declared one
+    NO_BACKUP = auto()  # its change destroys secrets, and the backup has failed
+    WAITS = auto()  # another object has one of these two reasons. See waiting.py
+    SKIPPED = auto()  # a problem that concerns no other object
+    ISOLATED = auto()  # the server cannot reach the identity provider, as expected
+    REFUSED = auto()  # the server has refused the request
+    POSTPONED = auto()  # it needs a change that the server has refused
+
+
+@dataclass(frozen=True)
+class Reason:
+    """Why an object is not written. `message` has the cause and the remedy, if they are particular to this object."""
+
+    why: Why
+    message: str = ""
+
+
 @dataclass(frozen=True)
 class Plan:
     """The changes, and the objects that are not changed.
@@ -45,19 +67,26 @@ class Plan:
         foreign: objects that others created.
         kept: VOs, mounts and auth methods that are no longer declared but contain users' data or logins.
         adopted: objects that existed before they were declared.
-        removed_vos: VOs whose secrets will be deleted.
+        unwritten: the reason for each object that stays different from the inventory. A role can still lose users.
+        withheld: the changes that these objects need.
     """
 
-    steps: list[Step]
-    foreign: list[Ident]
-    kept: list[str]
-    adopted: list[Ident]
-    removed_vos: list[str]
+    steps: list[Step] = field(default_factory=list)
+    foreign: list[Ident] = field(default_factory=list)
+    kept: list[str] = field(default_factory=list)
+    adopted: list[Ident] = field(default_factory=list)
+    unwritten: Mapping[Ident, Reason] = field(default_factory=dict)
+    withheld: list[Step] = field(default_factory=list)
 
     @property
-    def changes(self) -> bool:
-        """Whether the plan changes anything."""
-        return bool(self.steps or self.removed_vos)
+    def waits(self) -> bool:
+        """Whether the run only revokes."""
+        return any(reason.why in (Why.CONFLICT, Why.NO_BACKUP) for reason in self.unwritten.values())
+
+    @property
+    def removed_vos(self) -> list[str]:
+        """The VOs whose secrets it deletes."""
+        return [step.ident.name for step in self.steps if step.ident.kind == "vo"]
 
     @property
     def removed(self) -> set[Ident]:
@@ -65,9 +94,9 @@ class Plan:
         return {step.ident for step in self.steps if step.action == "remove"}
 
     @property
-    def generates_keys(self) -> bool:
-        """Whether it generates a CA or a key, or may do so because it could not read one."""
-        return any(step.action in ("create", COMPARE) and step.ident.kind == "key" for step in self.steps)
+    def new_keys(self) -> list[Ident]:
+        """The CAs and keys that it generates, or may generate because it could not read them."""
+        return [step.ident for step in self.steps if step.action in ("create", COMPARE) and step.ident.kind == "key"]
 
     @property
     def upgraded(self) -> list[Ident]:
@@ -75,13 +104,24 @@ class Plan:
         updates = (step for step in self.steps if step.ident.kind == "mount" and "type" not in step.after)
         return [step.ident for step in updates if step.after.get("options", {}).get("version") == "2"]
 
-    def without(self, skipped: Collection[Ident]) -> Plan:
-        """Return the plan without the changes of some objects. A VO has the kind `vo`."""
-        steps = [step for step in self.steps if step.ident not in skipped]
-        return replace(self, steps=steps, removed_vos=[vo for vo in self.removed_vos if Ident("vo", vo) not in skipped])
+    def without(self, reasons: Mapping[Ident, Reason]) -> Plan:
+        """Return the plan without the changes of some objects. An object keeps the first reason that it gets."""
+        return replace(
+            self,
+            steps=[step for step in self.steps if step.ident not in reasons],
+            adopted=[ident for ident in self.adopted if ident not in reasons],
+            unwritten={**reasons, **self.unwritten},
+            withheld=[*self.withheld, *(step for step in self.steps if step.ident in reasons)],
+        )
+
+    def merged(self, other: Plan) -> Plan:
+        """Return one plan with the changes of two plans for different objects."""
+        steps = sorted([*self.steps, *other.steps], key=lambda step: step.action == "remove")
+        lists = (self.foreign + other.foreign, self.kept + other.kept, self.adopted + other.adopted)
+        return Plan(steps, *lists, {**self.unwritten, **other.unwritten}, self.withheld + other.withheld)
 
 
-NO_CHANGES = Plan([], [], [], [], [])
+NO_CHANGES = Plan()
 
 
 def make(
@@ -110,7 +150,7 @@ def make(
     )
     adopted = [ident for ident in objects if ident in live.present and not ledger.has(ident) and ident != DEFAULT]
     if partial:
-        return Plan(steps, [], [], sorted(adopted), [])
+        return Plan(steps, adopted=sorted(adopted))
 
     removable, declared_vos = set(remove), set(vos)
     removals, kept, foreign = [], [], []
@@ -124,10 +164,12 @@ def make(
         elif ident.kind != "config":
             foreign.append(ident)
     removals.sort(key=lambda step: KINDS.index(step.ident.kind), reverse=True)
-    undeclared_vos = sorted(ledger.managed[VOS] - declared_vos)
-    removed_vos = [name for name in undeclared_vos if f"vo:{name}" in removable]
-    kept += [f"vo:{name}" for name in undeclared_vos if name not in removed_vos]
-    return Plan(steps + removals, foreign, kept, sorted(adopted), removed_vos)
+    for vo in (Ident("vo", name) for name in sorted(ledger.managed[VOS] - declared_vos)):
+        if str(vo) in removable:
+            removals.append(Step("remove", vo, before={"secrets": "all in its folder"}))
+        else:
+            kept.append(str(vo))
+    return Plan(steps + removals, foreign, kept, sorted(adopted))
 
 
 def without_missing(managed: Mapping[str, set[str]], declared: Iterable[DeclaredObject], live: Live) -> dict[str, set[str]]:
@@ -157,13 +199,21 @@ def with_names(managed: Mapping[str, set[str]], idents: Iterable[Ident], vos: It
 def without_removed(managed: Mapping[str, set[str]], plan: Plan) -> dict[str, set[str]]:
     """Return the managed names by kind, without those that the plan removes."""
     by_kind = {kind: set(names) for kind, names in managed.items()}
-    for step in plan.steps:
-        if step.action == "remove":
-            by_kind[step.ident.kind].discard(step.ident.name)
-            if step.ident.kind == "auth":  # its settings go with it
-                by_kind["config"].discard(step.ident.name)
-    by_kind[VOS] -= set(plan.removed_vos)
+    for ident in plan.removed:
+        by_kind[VOS if ident.kind == "vo" else ident.kind].discard(ident.name)
+        if ident.kind == "auth":  # its settings go with it
+            by_kind["config"].discard(ident.name)
     return by_kind
+
+
+def as_stored(declared: DeclaredObject, live: Mapping[str, Any]) -> DeclaredObject:
+    """Return an object with the fields that the server has, in a form that it accepts again."""
+    omitted = {name for name, each in declared.fields.items() if not each.stored}
+    omitted |= {older for older, name in OLDER_NAMES.items() if name in live}
+    content = {name: value for name, value in live.items() if name not in omitted and not is_empty(value)}
+    if "tune" in live:
+        content["tune"] = {name: value for name, value in live["tune"].items() if not is_empty(value)}
+    return replace(declared, content=content, secrets={}, exact=False)
 
 
 def field_changes(desired: DeclaredObject, current: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:

@@ -1,23 +1,46 @@
 """Compares the server with a declaration. Refuses a plan that is wrong, and takes out the changes that must wait."""
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ...module_utils.errors import DeclarationError, ReconcileError
 from ..api.server import Server
-from . import backups, budgets, conflicts, guards, leftovers, policies, refusals, skipping
+from . import backups, budgets, conflicts, guards, leftovers, policies, refusals, waiting
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
 from .candidate import DEFAULT, login_objects
 from .declare import Declaration
-from .engines.contents import Contents
+from .engines.contents import Comparison, Contents
 from .engines.paths import Place, misplaced, without_rights
 from .fields import JWT_TYPES, OTHER_AUTH
 from .ledger import Ledger
 from .live import Live
 from .objects import INNER, MOUNTED, DeclaredObject, Ident, about, api_path
-from .plan import Plan, Step
+from .plan import Plan, Reason, Step, Why
+
+_FETCHED_URL_FIELDS = ("oidc_discovery_url", "jwks_url", "jwks_pairs")  # the server connects to these when they are written
+
+
+@dataclass(frozen=True, kw_only=True)
+class Options:
+    """How a run differs from an ordinary one.
+
+    Attributes:
+        access_only: write only what operators need to log in, and remove nothing.
+        lock_out_all_vos: allow a plan that removes a login of each VO.
+        isolated: the server cannot reach the identity provider, so skip the provider's settings and the login test.
+        test_login: test a change of the operators' login on a copy first. A temporary server does not need that.
+        backup_first: if the plan destroys secrets, change nothing, so that the caller can take a backup and run again.
+        keep_secrets: that backup has failed, so destroy no secret.
+    """
+
+    access_only: bool
+    lock_out_all_vos: bool = False
+    isolated: bool = False
+    test_login: bool = True
+    backup_first: bool = False
+    keep_secrets: bool = False
 
 
 @dataclass(frozen=True)
@@ -25,224 +48,147 @@ class Planned:
     """What a run has read, and what it will do.
 
     Attributes:
-        plan: the changes, except for those inside mounts and auth methods.
-        contents: the changes inside mounts and auth methods.
-        declared: the objects that were compared for `plan`.
+        plan: the changes.
+        declaration: the declaration without the objects whose mount has another type or version.
+        contents: the objects inside mounts and auth methods.
+        found: what the server has of these.
         live: the server's configuration.
         stored: the ledger as it was read.
         managed: the names that the ledger must list before the first change.
-        skipped: the objects that wait because another one is in conflict.
+        critical: the changed objects that could lock operators out.
         notes: messages for the operator.
-        problems: messages with which the playbook fails at its end.
+        problems: messages with which the playbook fails at its end, besides those about unwritten objects.
     """
 
     plan: Plan
+    declaration: Declaration
     contents: Contents
-    declared: Sequence[DeclaredObject]
+    found: Comparison
     live: Live
     stored: Ledger
     managed: Mapping[str, set[str]]
-    skipped: set[Ident]
+    critical: set[Ident]
     notes: list[str]
     problems: list[str]
-
-    @property
-    def whole(self) -> Plan:
-        """All changes, according to the last comparison."""
-        return self.contents.added_to(self.plan)
 
     @property
     def changes(self) -> bool:
         """Whether a run has anything to write, if only to the ledger."""
         other_names = plans.without_removed(self.managed, self.plan) != self.stored.managed
-        return self.whole.changes or other_names or self.contents.fingerprints != self.stored.fingerprints
+        return bool(self.plan.steps or other_names or self.found.fingerprints.keys() - self.stored.fingerprints.keys())
 
 
-class Planner:
-    """Plans a run. `has_jwt` says whether there is an access token, and apply.Run describes the other arguments."""
+def make(server: Server, given: Declaration, options: Options, *, has_jwt: bool, check_mode: bool) -> Planned:
+    """Plan the changes. `has_jwt` says whether there is an access token.
 
-    def __init__(
-        self,
-        server: Server,
-        declaration: Declaration,
-        *,
-        has_jwt: bool,
-        access_only: bool,
-        lock_out_all_vos: bool,
-        test_login: bool,
-        keep_secrets: bool,
-    ) -> None:
-        self.server = server
-        self.declaration = declaration
-        self.has_jwt = has_jwt
-        self.access_only = access_only
-        self.lock_out_all_vos = lock_out_all_vos
-        self.test_login = test_login
-        self.keep_secrets = keep_secrets
-        self._misplaced: Mapping[Ident, Place] = {}
+    Raises:
+        DeclarationError: the run would write an object that is not valid.
+        ReconcileError: a guard refuses the plan. In check mode, its reason is a note instead.
+        NodeError: the server refused a read or did not respond.
+    """
+    partial, stored = options.access_only, ledgers.read(server)
+    dropped = [] if partial else _dropped_settings(given, stored)
+    live = lives.read(server, [*_compared(given.all_objects({}), options), *dropped], stored.managed["auth"])
+    # Until a mount is converted, `config` is the name of a secret, which the generated rules must not open.
+    left_out = misplaced(given.objects, live.content)
+    declaration = replace(given, objects=[each for each in given.objects if each.ident not in left_out])
+    objects = declaration.all_objects(live.accessors)
+    declared = [*_compared(objects, options), *(each for each in dropped if _keeps_settings(each.ident, live))]
+    budgets.ignore_write_block(live, declared)
+    # Stop managing undeclared objects that were deleted manually, so that we never remove a later object that somebody
+    # else creates with the same name.
+    ledger = stored if partial else replace(stored, managed=plans.without_missing(stored.managed, declared, live))
+    plan = plans.make(declared, live, ledger, vos=given.vos, remove=given.remove, partial=partial)
 
-    def make(self, *, check_mode: bool) -> Planned:
-        """Plan the changes.
+    in_conflict = conflicts.find(server, plan, live)
+    _validate(server, plan, live, in_conflict)
+    contents = Contents([] if partial else objects, stored, left_out)
+    found = contents.compare_first(server, live, check_mode=check_mode)
+    live.content |= found.live.content
+    plan = _with_removed_content(server, plan).merged(found.plan).without(in_conflict)
+    written = _written(declaration, objects, plan, live)
+    problems = refusals.enforce(refusals.find(given, written) | found.refused, written)
+    reasons = [
+        guards.change_of_the_user_claim(plan, stored),
+        guards.lockout_of_all_users(plan, declared, given.program_clients),
+        "" if options.lock_out_all_vos else guards.lockout_of_all_vos(plan, live, stored),
+    ]
+    notes = _enforced(reasons, check_mode=check_mode)
 
-        Raises:
-            DeclarationError: the run would write an object that is not valid.
-            ReconcileError: a guard refuses the plan. In check mode, its reason is a note instead.
-            NodeError: the server refused a read or did not respond.
-        """
-        stored = ledgers.read(self.server)
-        dropped = self._dropped_settings(stored)
-        live = lives.read(self.server, [*self.declared({}), *dropped], stored.managed["auth"])
-        # Until a mount is converted, `config` is the name of a secret, which the generated rules must not open.
-        self._misplaced = misplaced(self.declaration.objects, live.content)
-        declared = [*self.declared(live.accessors), *(each for each in dropped if _keeps_settings(each.ident, live))]
-        budgets.ignore_write_block(live, declared)
-        # Stop managing undeclared objects that were deleted manually, so that we never remove a later object that somebody
-        # else creates with the same name.
-        ledger = (
-            stored if self.access_only else replace(stored, managed=plans.without_missing(stored.managed, declared, live))
-        )
-        vos = [] if self.access_only else self.declaration.vos
-        plan = plans.make(declared, live, ledger, vos=vos, remove=self.declaration.remove, partial=self.access_only)
-        found = conflicts.find(self.server, plan, live)
-        self._validate(plan, live, found)
-        objects = [] if self.access_only else self._all_objects(live.accessors)
-        contents = Contents(self.server, objects, stored, live, left_out=self._misplaced)
-        written = self._written(contents.added_to(plan), live)
-        problems = refusals.enforce(refusals.find(self.declaration, written), written)
-        notes = self._guard(plan, live, stored, declared, check_mode=check_mode)
+    if options.keep_secrets:
+        plan = plan.without(dict.fromkeys(backups.endangered(plan), Reason(Why.NO_BACKUP)))
+    plan = waiting.only_revocations(plan, live)
+    plan = plan.without({} if partial else _in_a_later_run(left_out, plan))
+    guards.refuse_unknown_fields(server, plan, live)
+    critical = _login_changes(given, plan, options)
+    reasons = [guards.write_without_secret(plan, given.incomplete), "" if has_jwt else guards.untested_login(critical)]
+    notes += _enforced(reasons, check_mode=check_mode)
+    fetching = (each.ident for each in declared if any(map(each.content.get, _FETCHED_URL_FIELDS)))
+    plan = plan.without(dict.fromkeys(fetching if options.isolated else (), Reason(Why.ISOLATED)))
 
-        plan, skipped = self._without_conflicts(self._with_removed_content(plan), found, contents, live)
-        problems += self._about_conflicts(found)
-        guards.refuse_unknown_fields(self.server, plan.steps, live)
-        notes += self._require_credentials(plan, check_mode=check_mode)
-        if self.keep_secrets and (endangered := backups.endangered(contents.added_to(plan))):
-            postponed = self._skip(plan, endangered, plan.upgraded, contents, live)
-            plan = plan.without(postponed)
-            notes.append(f"Postponed until there is a backup: {', '.join(map(str, sorted(postponed)))}.")
+    open_methods = leftovers.open_methods(plan, live)
+    plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
+    applied = [each for each in declared if each.ident not in plan.unwritten]
+    field_notes, field_problems = leftovers.undeclared_fields(applied, live)
+    notes += [*field_notes, *_unknown_removals(given, live, stored), *contents.notes(found, live, plan.removed)]
+    problems += [*open_methods.values(), *field_problems]
+    managed = plans.with_names(ledger.managed, [each.ident for each in applied], () if partial or plan.waits else given.vos)
+    managed |= contents.managed(found, plan)
+    return Planned(plan, declaration, contents, found, live, stored, managed, critical, notes, problems)
 
-        open_methods = leftovers.open_methods(plan, live)
-        plan = replace(plan, kept=[each for each in plan.kept if each not in open_methods])
-        field_notes, field_problems = leftovers.undeclared_fields(
-            (each for each in declared if each.ident not in skipped), live
-        )
-        notes += [*field_notes, *self._unknown_removals(live, stored)]
-        problems += [*open_methods.values(), *field_problems]
-        managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos) | contents.managed()
-        return Planned(plan, contents, declared, live, stored, managed, skipped, notes, problems)
 
-    def _dropped_settings(self, ledger: Ledger) -> list[DeclaredObject]:
-        """Return the settings that this project has written for a declared auth method, and that are no longer declared."""
-        paths = set() if self.access_only else ledger.managed["config"] & set(self.declaration.auth_paths)
-        declared = {each.ident for each in self.declaration.objects} | self.declaration.incomplete
-        dropped = sorted({Ident("config", path) for path in paths} - declared)
-        return [DeclaredObject(ident, {}, exact=True, fields=OTHER_AUTH) for ident in dropped]
+def _compared(objects: Iterable[DeclaredObject], options: Options) -> list[DeclaredObject]:
+    """Return the objects that the run compares, except for those inside mounts and auth methods."""
+    return [each for each in objects if each.ident.kind not in INNER and (each.access or not options.access_only)]
 
-    def _unknown_removals(self, live: Live, ledger: Ledger) -> list[str]:
-        existing = {str(ident) for ident in live.present} | {f"vo:{name}" for name in ledger.managed[ledgers.VOS]}
-        return [
-            f"vault_config_remove contains {name}, which does not exist. Remove it from the list."
-            for name in sorted(self.declaration.remove - existing)
-        ]
 
-    def _with_removed_content(self, plan: Plan) -> Plan:
-        """Return the plan with the content of removed objects, for the diff."""
-        removals = [step for step in plan.steps if step.action == "remove" and step.ident.kind not in MOUNTED]
-        found = self.server.each(removals, lambda step: self.server.read(api_path(step.ident)) or {})
-        contents = {step.ident: content for step, content in zip(removals, found, strict=True)}
-        return replace(plan, steps=[replace(step, before=contents.get(step.ident, step.before)) for step in plan.steps])
+def _dropped_settings(declaration: Declaration, ledger: Ledger) -> list[DeclaredObject]:
+    """Return the settings that this project has written for a declared auth method, and that are no longer declared."""
+    paths = ledger.managed["config"] & set(declaration.auth_paths)
+    declared = {each.ident for each in declaration.objects} | declaration.incomplete
+    dropped = sorted({Ident("config", path) for path in paths} - declared)
+    return [DeclaredObject(ident, {}, exact=True, fields=OTHER_AUTH) for ident in dropped]
 
-    def _all_objects(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
-        objects = [each for each in self.declaration.objects if each.ident not in self._misplaced]
-        return replace(self.declaration, objects=objects).all_objects(accessors)
 
-    def declared(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
-        """Return the objects that the run compares, except for those inside mounts and auth methods."""
-        objects = (each for each in self._all_objects(accessors) if each.ident.kind not in INNER)
-        return [each for each in objects if each.access or not self.access_only]
+def _keeps_settings(config: Ident, live: Live) -> bool:
+    """Return whether undeclared settings stay, with only their token fields reset. Those of a jwt method are all reset."""
+    return config in live.content and live.content[Ident("auth", config.name)]["type"] not in JWT_TYPES
 
-    # --- validation ----------------------------------------------------------------------------------------------------
 
-    def _validate(self, plan: Plan, live: Live, found: Mapping[Ident, list[str]]) -> None:
-        """Raise DeclarationError if the inventory has a mistake. `found` has the conflicts."""
-        problems = [*guards.impossible_steps(plan, live, found), *guards.misplaced_quotas(self.server, plan, live)]
-        problems += guards.missing_types(self.server, plan)
-        for step in plan.steps:
-            if step.ident.kind == "policy" and step.declared:
-                problems += policies.problems(step.ident.name, step.declared.content["policy"])
-        if problems:
-            raise DeclarationError("\n".join(problems))
+def _unknown_removals(declaration: Declaration, live: Live, ledger: Ledger) -> list[str]:
+    existing = {str(ident) for ident in live.present} | {f"vo:{name}" for name in ledger.managed[ledgers.VOS]}
+    return [
+        f"vault_config_remove contains {name}, which does not exist. Remove it from the list."
+        for name in sorted(declaration.remove - existing)
+    ]
 
-    def _guard(
-        self, plan: Plan, live: Live, stored: Ledger, declared: Sequence[DeclaredObject], *, check_mode: bool
-    ) -> list[str]:
-        """Refuse a plan that would lock users out, or give them other folders. In check mode, return the reasons."""
-        reasons = [
-            guards.change_of_the_user_claim(plan, stored),
-            guards.lockout_of_all_users(plan, declared, self.declaration.program_clients),
-            "" if self.lock_out_all_vos else guards.lockout_of_all_vos(plan, live, stored),
-        ]
-        return _enforced(reasons, check_mode=check_mode)
 
-    def _require_credentials(self, plan: Plan, *, check_mode: bool) -> list[str]:
-        """Refuse a plan that needs a secret or an access token which this run lacks. In check mode, return the reasons."""
-        reasons = [guards.write_without_secret(plan, self.declaration.incomplete)]
-        if (critical := self.login_changes(plan)) and not self.has_jwt:
-            reasons.append(
-                f"This changes the operators' login ({', '.join(str(step.ident) for step in critical)}), which must be "
-                "tested with an access token. Set OIDC_ACCESS_TOKEN or a working OIDC_AGENT_ACCOUNT"
-                + (" when you apply it." if check_mode else ", and run this again.")
-            )
-        return _enforced(reasons, check_mode=check_mode)
+def _with_removed_content(server: Server, plan: Plan) -> Plan:
+    """Return the plan with the content of removed objects, for the diff."""
+    removals = [step for step in plan.steps if step.action == "remove" and step.ident.kind not in (*MOUNTED, "vo")]
+    found = server.each(removals, lambda step: server.read(api_path(step.ident)) or {})
+    contents = {step.ident: content for step, content in zip(removals, found, strict=True)}
+    return replace(plan, steps=[replace(step, before=contents.get(step.ident, step.before)) for step in plan.steps])
 
-    def _written(self, plan: Plan, live: Live) -> set[Ident]:
-        """Return the objects that the run writes. A conversion counts for the policies whose meaning it changes."""
-        objects = self.declared(live.accessors) if plan.upgraded else ()
-        texts = {each.ident: without_rights(each.content.get("policy", "")) for each in objects}
-        converted = {ident for ident in texts for mount in plan.upgraded if f'"{mount.name}/' in texts[ident]}
-        return (refusals.written_by(plan.steps) - self._with_the_same_own_rules(plan, live)) | converted
 
-    def _with_the_same_own_rules(self, plan: Plan, live: Live) -> set[Ident]:
-        """Return the policies in which only the generated rules change, as they can with an upgrade."""
-        before = {step.ident: step.before["policy"] for step in plan.steps if _changes_only_generated_rules(step)}
-        # Compare with the policy's own text, because that could imitate the line before the generated rules.
-        own = replace(self.declaration, objects=[each for each in self.declaration.objects if each.ident.kind not in INNER])
-        changed = (each for each in own.all_objects(live.accessors) if each.ident in before) if before else ()
-        return {each.ident for each in changed if each.content["policy"].strip() == without_rights(before[each.ident])}
+def _in_a_later_run(left_out: Mapping[Ident, Place], plan: Plan) -> dict[Ident, Reason]:
+    """Return the reasons for the objects whose mount has another type or version."""
+    advice = "had another version, so this was skipped. Run this again after the mount's conversion."
+    return {
+        ident: Reason(Why.WAITS) if plan.waits else Reason(Why.SKIPPED, about(ident, f"{place.mount} {advice}"))
+        for ident, place in left_out.items()
+    }
 
-    def login_changes(self, plan: Plan) -> list[Step]:
-        """Return the changes that could lock operators out."""
-        if not self.test_login:
-            return []
-        watched = login_objects(self.declaration.objects)
-        if self.access_only:  # no operator can log in yet, so a change of the policy `default` locks nobody out
-            watched -= {DEFAULT}
-        return [step for step in plan.steps if step.ident in watched and not _changes_only_generated_rules(step)]
 
-    # --- what a run skips ----------------------------------------------------------------------------------------------
-
-    def _without_conflicts(
-        self, plan: Plan, found: Mapping[Ident, list[str]], contents: Contents, live: Live
-    ) -> tuple[Plan, set[Ident]]:
-        """Return the plan without the objects that are in conflict, and without those that wait. Also return the latter."""
-        blocked = {*found, *contents.conflicts}
-        stopped = {ident for ident in found if ident.kind in MOUNTED} | set(contents.conflicts.values())
-        skipped = self._skip(plan, blocked, stopped, contents, live)
-        waiting = (skipped - blocked) | {ident for ident, place in self._misplaced.items() if place.mount in found}
-        return replace(plan.without(skipped), adopted=[ident for ident in plan.adopted if ident not in skipped]), waiting
-
-    def _skip(
-        self, plan: Plan, blocked: Collection[Ident], stopped: Collection[Ident], contents: Contents, live: Live
-    ) -> set[Ident]:
-        """Return the objects that wait with some blocked ones, and take them out of the changes inside the mounts."""
-        objects = self._all_objects(live.accessors) if blocked else []
-        skipped = skipping.find(contents.added_to(plan), blocked, stopped, objects, live)
-        contents.skip(skipped)
-        return skipped
-
-    def _about_conflicts(self, found: Mapping[Ident, list[str]]) -> list[str]:
-        advice = "had another version, so this was skipped. Run this again after the mount's conversion."
-        early = [about(each, f"{at.mount} {advice}") for each, at in self._misplaced.items() if at.mount not in found]
-        return [*(message for messages in found.values() for message in messages), *early]
+def _validate(server: Server, plan: Plan, live: Live, in_conflict: Mapping[Ident, Reason]) -> None:
+    """Raise DeclarationError if the inventory has a mistake."""
+    problems = [*guards.impossible_steps(plan, live, in_conflict), *guards.misplaced_quotas(server, plan, live)]
+    problems += guards.missing_types(server, plan)
+    for step in plan.steps:
+        if step.ident.kind == "policy" and step.declared:
+            problems += policies.problems(step.ident.name, step.declared.content["policy"])
+    if problems:
+        raise DeclarationError("\n".join(problems))
 
 
 def _enforced(reasons: Iterable[str], *, check_mode: bool) -> list[str]:
@@ -253,9 +199,26 @@ def _enforced(reasons: Iterable[str], *, check_mode: bool) -> list[str]:
     return found
 
 
-def _keeps_settings(config: Ident, live: Live) -> bool:
-    """Return whether undeclared settings stay, with only their token fields reset. Those of a jwt method are all reset."""
-    return config in live.content and live.content[Ident("auth", config.name)]["type"] not in JWT_TYPES
+def _written(declaration: Declaration, objects: Sequence[DeclaredObject], plan: Plan, live: Live) -> set[Ident]:
+    """Return the objects that the run writes. A conversion counts for the policies whose meaning it changes."""
+    texts = {each.ident: without_rights(each.content.get("policy", "")) for each in objects if plan.upgraded}
+    converted = {ident for ident in texts for mount in plan.upgraded if f'"{mount.name}/' in texts[ident]}
+    # A policy does not count if only its generated rules change, as they can with an upgrade. Compare with its own text,
+    # because that could imitate the line before the generated rules.
+    before = {step.ident: step.before["policy"] for step in plan.steps if _changes_only_generated_rules(step)}
+    own = replace(declaration, objects=[each for each in declaration.objects if each.ident.kind not in INNER])
+    changed = (each for each in own.all_objects(live.accessors) if each.ident in before) if before else ()
+    same = {each.ident for each in changed if each.content["policy"].strip() == without_rights(before[each.ident])}
+    return (refusals.written_by(plan.steps) - same) | converted
+
+
+def _login_changes(declaration: Declaration, plan: Plan, options: Options) -> set[Ident]:
+    """Return the changed objects that could lock operators out."""
+    if options.isolated or not options.test_login:
+        return set()
+    # Before any operator can log in, a change of the policy `default` locks nobody out.
+    watched = login_objects(declaration.objects) - ({DEFAULT} if options.access_only else set())
+    return {step.ident for step in plan.steps if step.ident in watched and not _changes_only_generated_rules(step)}
 
 
 def _changes_only_generated_rules(step: Step) -> bool:

@@ -24,11 +24,13 @@ _FORM = 'Write each rule in the form: path "secrets/example/*" { capabilities = 
 LARGEST = 500_000  # bytes. With the escapes of JSON, a policy must fit into a request of 1 MiB.
 DEEPEST = 20  # levels of brackets and braces
 # Finds these from left to right, so that a # in a text begins no comment, and a quote in a comment begins no text.
+# A text without its end is a token too, or the search would begin again at each quote inside it.
 _TOKEN_RE = re.compile(
-    r'(?P<text>"(?:\$\{[^{}"]*\}|\\.|[^"\\\n])*+")'
+    r'(?P<text>"(?:\$\{[^{}"]*\}|\\.|[^"\\\n])*+"?)'
     r"|(?P<comment>(?:#|//).*|/\*(?s:.*?)(?:\*/|\Z))"
     r"|(?P<heredoc><<)|[\[\]{}]"
 )
+_ESCAPE_IN_BRACES_RE = re.compile(r"\$\{(?:(?!\$\{)[^}\\])*+\\")
 
 
 class UnreadableError(DeclarationError):
@@ -109,7 +111,7 @@ def override_warnings(directory: Path, templates: Mapping[str, str]) -> list[str
 
 def _words(text: str) -> list[str]:
     """Return the words of a policy, without its comments."""
-    return re.sub(r"(?m)^\s*#.*", "", text).split()
+    return re.sub(r"(?m)^[ \t]*#.*", "", text).split()
 
 
 def problems(name: str, text: str) -> list[str]:
@@ -159,6 +161,17 @@ def capabilities(name: str, text: str) -> set[tuple[str, str]]:
         for key in ("capabilities", "policy")  # `policy = "read"` is the legacy syntax for capabilities
         for capability in _as_list(fields.get(key, []))
     }
+
+
+def with_denied(text: str, paths: Collection[str]) -> str:
+    """Return a policy that also denies some paths. The server combines the rules of a path, and `deny` wins."""
+    if _is_json(text):
+        rules = json.dumps({path: {"capabilities": ["deny"]} for path in sorted(paths)}, ensure_ascii=False)
+        return text.replace("{", f'{{"path": {rules}, ', 1)
+    return (
+        "".join(f'path {json.dumps(each, ensure_ascii=False)} {{ capabilities = ["deny"] }}\n' for each in sorted(paths))
+        + text
+    )
 
 
 def _conditions(fields: Mapping[str, Any]) -> str:
@@ -235,7 +248,7 @@ def _obstacles(text: str) -> Iterator[str]:
 
 def _has_odd_escape(quoted: str) -> bool:
     """Unlike JSON, HCL has no escaped slash and no surrogate pairs, and keeps the escapes inside ${…}."""
-    return bool(re.search(r"\\/|\\u[dD][89a-fA-F]", quoted.replace("\\\\", "")) or re.search(r"\$\{[^}]*\\", quoted))
+    return bool(re.search(r"\\/|\\u[dD][89a-fA-F]", quoted.replace("\\\\", "")) or _ESCAPE_IN_BRACES_RE.search(quoted))
 
 
 def _line(found: re.Match[str]) -> int:

@@ -14,7 +14,7 @@ _FILTER = "list_scan_response_keys_filter_path"
 WHOLE_PART = "A + replaces only a whole part, as in a/+/b. For a part of a name, write a rule for each name, or end it in *."
 # A + at the beginning or the end of a word. Names such as c++ and ada+ci@egi.eu are meant literally.
 _PARTIAL_PLUS_RE = re.compile(r"(^|[-_.])\+(?![+*])|(?<!\+)\+($|[-_.])")
-_KV_FOLDERS = ("data", "metadata", "detailed-metadata", "subkeys", "delete", "undelete", "destroy")
+KV_FOLDERS = ("data", "metadata", "detailed-metadata", "subkeys", "delete", "undelete", "destroy")
 
 
 def unmatched(path: str, versioned: Iterable[str]) -> Iterator[str]:
@@ -37,9 +37,9 @@ def unmatched(path: str, versioned: Iterable[str]) -> Iterator[str]:
 
 def _is_in_kv_api(path: str) -> bool:
     """Return whether a pattern can match a path of KV version 2. A rule for the mount itself shows it in the web UI."""
-    if path in ("", "config") or path.partition("/")[0] in ("+", *_KV_FOLDERS):
+    if path in ("", "config") or path.partition("/")[0] in ("+", *KV_FOLDERS):
         return True
-    return path.endswith("*") and any(each.startswith(path.removesuffix("*")) for each in ("config", *_KV_FOLDERS))
+    return path.endswith("*") and any(each.startswith(path.removesuffix("*")) for each in ("config", *KV_FOLDERS))
 
 
 def problems(path: str, fields: Mapping[str, Any]) -> Iterator[str]:

@@ -1,12 +1,15 @@
-"""Describes a plan for the operator: its steps, its diff, and the objects that are kept."""
+"""Describes a plan for the operator: its steps, its diff, and the objects that are kept or not written."""
 
 from collections.abc import Mapping
 from typing import Any
 
 import yaml
 
-from .plan import Plan
+from . import narrowing
+from .backups import can_remove_a_right
+from .plan import Plan, Step, Why
 
+_MAX_LISTED = 10  # refused and postponed changes in a message
 _CONTENT = {
     "mount": "may contain data",
     "auth": "its tokens stay valid until they expire",
@@ -16,15 +19,13 @@ _CONTENT = {
 
 def steps_of(plan: Plan) -> list[dict[str, str]]:
     """Return action and id of each change, in order."""
-    steps = [{"action": step.action, "id": str(step.ident)} for step in plan.steps]
-    return steps + [{"action": "remove", "id": f"vo:{name}"} for name in plan.removed_vos]
+    return [{"action": step.action, "id": str(step.ident)} for step in plan.steps]
 
 
 def diff_of(plan: Plan) -> dict[str, str]:
     """Return the fields that differ, in the format of Ansible's diff."""
     before = {str(step.ident): dict(step.before) for step in plan.steps if step.action != "create"}
     after = {str(step.ident): dict(step.after) for step in plan.steps if step.action != "remove"}
-    before |= {f"vo:{name}": {"secrets": "all in its folder"} for name in plan.removed_vos}
     return {"before": _yaml(before), "after": _yaml(after), "before_header": "the server", "after_header": "the inventory"}
 
 
@@ -36,6 +37,41 @@ def kept_objects(plan: Plan) -> list[str]:
         for name in plan.kept
         if not name.startswith("config:")
     ]
+
+
+def problems(plan: Plan) -> list[str]:
+    """Return the messages about the unwritten objects: each cause with its remedy, and then what waits because of it."""
+    found = _messages(plan, Why.CONFLICT)
+    if waiting := {ident for ident, reason in plan.unwritten.items() if reason.why in (Why.WAITS, Why.NO_BACKUP)}:
+        cause = "the conflict is resolved" if found else "there is a backup"
+        rights = [step for step in plan.withheld if step.ident in waiting and _leaves_a_right(step)]
+        found.append(f"Until {cause}, a run only removes operators, roles, and the users or clients of roles.")
+        if rights:
+            found.append(
+                f"These changes wait, so any right that they remove is still in effect: {_listed(rights)}. If that is "
+                "urgent, run egi.secrets.operate.block_user: docs/runbooks/block-user.md."
+            )
+        if others := sorted(waiting - {step.ident for step in rights}):
+            found.append(f"The changes of these objects wait: {', '.join(map(str, others))}.")
+    if refused := _messages(plan, Why.REFUSED):
+        left = [step for step in plan.withheld if plan.unwritten[step.ident].why is Why.POSTPONED]
+        found += [f"The server refused {len(refused)} of the changes:", *refused[:_MAX_LISTED]]
+        found += [f"Postponed because of that ({len(left)}): {_listed(left[:_MAX_LISTED])}."] if left else []
+        found.append("The other changes were applied, and no secret was deleted. Correct the inventory, and run this again.")
+    return found + _messages(plan, Why.SKIPPED)
+
+
+def _messages(plan: Plan, why: Why) -> list[str]:
+    return [reason.message for _, reason in sorted(plan.unwritten.items()) if reason.why is why and reason.message]
+
+
+def _leaves_a_right(step: Step) -> bool:
+    """A role has lost its users although it waits, so only its other fields count."""
+    return can_remove_a_right(step) and not (step.after and step.after.keys() <= narrowing.FIELDS)
+
+
+def _listed(steps: list[Step]) -> str:
+    return ", ".join(f"{step.action} {step.ident}" for step in steps)
 
 
 class _Dumper(yaml.SafeDumper):

@@ -18,7 +18,7 @@ from .plan import COMPARE, HIDDEN, Plan
 LONGEST = 60_000  # bytes. GitHub refuses a comment with more than 65,536 characters.
 _MAX_BACKTICKS = 8
 _PEM_FIELDS = ("_pem", "certificate", "ca_certificates")  # how their names end
-_KINDS_WITH_DATA = ("mount", "auth")
+_KINDS_WITH_DATA = ("mount", "auth", "vo")
 _MAX_LISTED = 8  # maximum number of objects that are listed for one change
 
 
@@ -40,15 +40,13 @@ def markdown(
     changes = [change for change in access.changes(objects, plan) if not any(each.explains(change) for each in operators)]
     sections = {
         "Operators": [_describe_operator(each, people) for each in operators],
-        "Deleted permanently, with all content": [
-            _code_span(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]
-        ],
+        "Deleted permanently, with all content": list(map(_code_span, lost)),
         "Access": [_describe_change(each) for each in changes],
         "Objects": _describe_objects(plan, declaration.of_vos),
         "Permissions outside the inventory": list(map(_code_span, problems)),
         "Notes": list(map(_code_span, notes)),
     }
-    count = len(plan.steps) + len(plan.removed_vos)
+    count = len(plan.steps)
     text = f"## Logins, policies and VOs: {count or 'no'} change{'' if count == 1 else 's'}\n"
     for title, lines in sections.items():
         text += f"\n### {title}\n\n" + "".join(f"- {line}\n" for line in lines) if lines else ""
@@ -67,10 +65,11 @@ def _describe_operator(change: access.OperatorChange, people: Mapping[str, str])
 
 def _describe_change(change: access.Change) -> str:
     verb = "gains" if change.gains else "loses"
-    return (
-        f"{_code_span(change.who)} **{verb}** {_code_span(', '.join(change.capabilities))} on {_code_spans(change.paths)} "
-        f"(policy {_code_spans(change.policies)})"
-    )
+    what, rule = _code_span(", ".join(change.capabilities)), ""
+    if change.capabilities == (access.DENY,):
+        what, rule = "what other rules allow", f"{'removed' if change.gains else 'new'} deny rule in "
+    where = f"{_code_spans(change.paths)} ({rule}policy {_code_spans(change.policies)})"
+    return f"{_code_span(change.who)} **{verb}** {what} on {where}"
 
 
 def _describe_objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
@@ -78,7 +77,7 @@ def _describe_objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
     found: dict[str, list[str]] = defaultdict(list)
     for step in plan.steps:
         if step.action == "remove" and step.ident.kind in _KINDS_WITH_DATA:
-            continue  # removed mounts and auth methods are listed in a separate section
+            continue  # these are listed in a separate section
         if (
             step.action in ("create", COMPARE)
             and step.ident.kind in ("role", "config", *INNER)

@@ -15,7 +15,7 @@ from ..api.server import Server
 from . import budgets, ledger
 from .declare import Declaration
 from .engines.expected import pki_mounts
-from .objects import Ident, api_path
+from .objects import MOUNTED, Ident, api_path
 from .postponed import NEW, USERS_LOGINS, USERS_POLICIES
 
 
@@ -47,7 +47,7 @@ def record(
     accessors = _accessors(server)
     paths = [each.ident.name for each in declaration.objects if each.ident.kind == "mount"]
     present = {path: accessors.get(path, "") for path in paths if path != ledger.MOUNT}
-    changed = {path: accessor for path, accessor in present.items() if recorded.get(path, accessor) != accessor}
+    changed = {path: accessor for path, accessor in present.items() if (recorded.get(path) or accessor) != accessor}
     lost = {path: accessor for path, accessor in changed.items() if not accessor or accessor != accepted}
     expected: Expected = {
         "mounts": present | {path: recorded[path] for path in lost},
@@ -71,7 +71,7 @@ def record(
 
 def stop_expecting(server: Server, removed: Collection[Ident]) -> None:
     """Call this before mounts or auth methods are removed on purpose, so that an interrupted run raises no alarm."""
-    if not (removed and (expected := _stored(server))):
+    if not (any(each.kind in MOUNTED for each in removed) and (expected := _stored(server))):
         return
     expected["mounts"] = {path: each for path, each in expected["mounts"].items() if Ident("mount", path) not in removed}
     expected["logins"] = [login for login in expected["logins"] if Ident("auth", login["path"]) not in removed]

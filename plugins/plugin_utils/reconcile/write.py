@@ -2,26 +2,25 @@
 
 import uuid
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from pathlib import PurePosixPath
 from typing import Any
 
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ...module_utils.errors import ReconcileError, SecretsError
+from ...module_utils.errors import ReconcileError
 from ..api.erasure import erase, unmount
 from ..api.server import Server
-from . import users_path
+from . import conversion, users_path
 from .fields import ROLE_ID
 from .live import Live
 from .mounts import enable, tune
-from .objects import MOUNTED, DeclaredObject, Ident, api_path, policies_of, quota_target
-from .plan import Step
-
-_MAX_LISTED = 10  # failures in a message
+from .objects import INNER, MOUNTED, DeclaredObject, Ident, api_path, policies_of, quota_target
+from .plan import Reason, Step, Why
 
 
 class Writer:
-    """Applies steps, and remembers which of them have failed.
+    """Applies steps, and remembers the outcome of each.
 
     Args:
         server: the API, with a token that may change the configuration.
@@ -30,7 +29,7 @@ class Writer:
 
     Attributes:
         done: the objects that were written or deleted.
-        failed: the error of each object that the server has refused.
+        unwritten: the reason for each object that the server has refused, or that needs such an object.
     """
 
     def __init__(self, server: Server, live: Live, login: Collection[Ident]) -> None:
@@ -38,19 +37,39 @@ class Writer:
         self.live = live
         self.login = login
         self.done: set[Ident] = set()
-        self.failed: dict[Ident, SecretsError] = {}
-        self._skipped: set[Ident] = set()
+        self.unwritten: dict[Ident, Reason] = {}
+
+    @property
+    def failed(self) -> bool:
+        """Whether the server has refused a change."""
+        return any(reason.why is Why.REFUSED for reason in self.unwritten.values())
 
     def write(self, steps: Iterable[Step], kinds: Collection[str], change: Callable[[Step], None] | None = None) -> None:
-        """Write the declared objects of some kinds, except those that need an object which has failed.
+        """Write the declared objects of some kinds, except those that need an unwritten object.
 
         `change` writes one object, if that takes more than the usual request.
         """
         written = [step for step in steps if step.declared and step.ident.kind in kinds]
-        self._skipped |= {step.ident for step in written if self._is_blocked(step)}
-        self._try([step for step in written if step.ident not in self._skipped], change or self._write)
+        self.postpone([step for step in written if self.unwritten and not self._needs(step).isdisjoint(self.unwritten)])
+        self._try([step for step in written if step.ident not in self.unwritten], change or self._write)
 
-    def apply(self, steps: Sequence[Step], vo_folders: Iterable[str], contents: Callable[[Writer], None]) -> None:
+    def postpone(self, steps: Iterable[Step]) -> None:
+        """Leave these steps to a later run, because the server has refused another one."""
+        self.unwritten = {step.ident: Reason(Why.POSTPONED) for step in steps} | self.unwritten
+
+    def convert(self, steps: Sequence[Step], mounts: Collection[Ident]) -> None:
+        """Convert mounts to KV version 2. Their policies keep an interim text until `apply`, or if the conversion fails."""
+        interim = list(conversion.interim_policies(steps, mounts))
+        conversions = [step for step in steps if step.ident in mounts]
+        self.write(interim, ["policy"])
+        self.done -= {step.ident for step in interim}
+        if any(step.ident in self.unwritten for step in interim):
+            self.postpone(conversions)
+        self.write(conversions, ["mount"])
+        if not self.done.issuperset(mounts):
+            self.postpone(interim)
+
+    def apply(self, steps: Sequence[Step], vo_folder: str, contents: Callable[[], None]) -> None:
         """Apply all steps except the writes of mounts and auth methods, which must be done before.
 
         `contents` applies the objects inside them. It is called after the revocations, because a key can take long.
@@ -58,54 +77,41 @@ class Writer:
         self._free_aliases(steps)
         for kind in ("policy", "config", "role", "group"):
             self.write(steps, [kind])
-        self._try(_removals(steps, "role"), self._delete)
-        self._try(_removals(steps, "config"), self._close)
-        contents(self)
+        self.delete(steps, ["role"])
+        self._try(_removals(steps, ["config"]), self._close)
+        contents()
         self._retry_role_ids(steps)
         self._write_quotas([step for step in steps if step.ident.kind == "quota"])
         needed = self._policies_in_use(steps) if self.failed else set()
-        self._try([step for step in _removals(steps, "policy") if step.ident.name not in needed], self._delete)
+        self.delete([step for step in steps if step.ident.name not in needed], ["policy"])
         if not self.failed:
-            self._try([step for step in _removals(steps, "quota") if step.ident not in self.done], self._delete)
+            self.delete(steps, ["quota"])
         if not self.failed:
-            self._remove_data([step.ident for kind in reversed(MOUNTED) for step in _removals(steps, kind)], vo_folders)
+            self._remove_data([step.ident for step in _removals(steps, (*MOUNTED, "vo"))], vo_folder)
+        self.postpone(step for step in steps if step.ident not in self.done)
 
-    def raise_failures(self, steps: Iterable[Step]) -> None:
-        """Raise ReconcileError if the server has refused a step. The message also names the steps that were left out."""
-        if not self.failed:
-            return
-        lines = [f"{ident}: {error}" for ident, error in sorted(self.failed.items())][:_MAX_LISTED]
-        left = [f"{step.action} {step.ident}" for step in steps if step.ident not in {*self.done, *self.failed}]
-        lines += [f"Postponed because of that ({len(left)}): {', '.join(left[:_MAX_LISTED])}."] if left else []
-        head = f"The server refused {len(self.failed)} of the changes:"
-        advice = "The other changes were applied, and no secret was deleted. Correct the inventory, and run this again."
-        raise ReconcileError("\n".join([head, *lines, advice]))
-
-    def has_missed(self, ident: Ident) -> bool:
-        """Return whether the change of an object was refused or left out."""
-        return ident in self.failed or ident in self._skipped
-
-    def delete(self, steps: Iterable[Step]) -> None:
-        """Delete the objects of those steps that are removals."""
-        self._try([step for step in steps if step.action == "remove"], self._delete)
+    def delete(self, steps: Iterable[Step], kinds: Collection[str]) -> None:
+        """Apply the removals of some kinds."""
+        handled = {*self.done, *self.unwritten}
+        self._try([step for step in _removals(steps, kinds) if step.ident not in handled], self._delete)
 
     def _try(self, steps: Iterable[Step], change: Callable[[Step], None]) -> None:
         by_ident = {step.ident: step for step in steps}
         _, refused = self.server.try_each(list(by_ident), lambda ident: change(by_ident[ident]))
         self.done = (self.done | by_ident.keys()) - refused.keys()
-        self.failed = {ident: error for ident, error in self.failed.items() if ident not in by_ident} | refused
+        self.unwritten = {ident: reason for ident, reason in self.unwritten.items() if ident not in by_ident}
+        self.unwritten |= {ident: Reason(Why.REFUSED, f"{ident}: {error}") for ident, error in refused.items()}
 
-    def _is_blocked(self, step: Step) -> bool:
-        """Return whether a write would apply only a part of a change, which could grant more or lock operators out."""
-        if not (step.declared and (missing := self.failed.keys() | self._skipped)):
-            return False
-        if step.ident in self.login and not missing.isdisjoint(self.login):
-            return True
-        gained = policies_of(step.declared.content) - policies_of(self.live.content.get(step.ident, {}))
-        needs = {Ident("policy", name) for name in gained}
-        if auth := step.ident.auth or step.declared.content.get("auth"):
+    def _needs(self, step: Step) -> set[Ident]:
+        """Return the objects without which a write could grant more or lock operators out."""
+        content = step.declared.content if step.declared else {}
+        gained = policies_of(content) - policies_of(self.live.content.get(step.ident, {}))
+        needs = {Ident("policy", name) for name in gained} | set(self.login if step.ident in self.login else ())
+        if auth := step.ident.auth or content.get("auth"):
             needs |= {Ident("config", auth), *({Ident("auth", auth)} - self.live.present)}
-        return not missing.isdisjoint(needs)
+        if step.ident.kind in INNER:  # after a refused tuning, the server could shorten the lifetime of a new CA
+            needs |= {Ident("mount", str(parent)) for parent in PurePosixPath(step.ident.name).parents}
+        return needs
 
     # --- writes --------------------------------------------------------------------------------------------------------
 
@@ -151,7 +157,7 @@ class Writer:
 
     def _retry_role_ids(self, steps: Iterable[Step]) -> None:
         """Write the AppRoles again whose role ID belonged to a role that has since been deleted or changed."""
-        taken = [step for step in steps if "role_id already in use" in str(self.failed.get(step.ident))]
+        taken = [step for step in steps if "role_id already in use" in str(self.unwritten.get(step.ident))]
         existing = [step for step in taken if step.action == "update"]
         for step in existing if existing[1:] else ():  # they may be exchanging their IDs
             self.server.write(api_path(step.ident), {ROLE_ID: str(uuid.uuid4())})
@@ -181,7 +187,6 @@ class Writer:
         """Delete objects that are in the way of a write. Those that are declared are written again later."""
         self._try(steps, self._delete)
         self.done -= {step.ident for step in steps if step.declared}
-        self._skipped |= {step.ident for step in steps if step.ident in self.failed}
 
     def _close(self, step: Step) -> None:
         """Reset the settings of a jwt method. The server requires a key, so it gets one whose private part is discarded."""
@@ -196,20 +201,20 @@ class Writer:
         found = self.server.each(holders, lambda ident: self.server.read(api_path(ident)) or {})
         return {name for content in found for name in policies_of(content)}
 
-    def _remove_data(self, idents: Sequence[Ident], vo_folders: Iterable[str]) -> None:
+    def _remove_data(self, idents: Sequence[Ident], vo_folder: str) -> None:
         users_path.stop_expecting(self.server, idents)
         for kind in reversed(MOUNTED):
             self.server.each(
                 [api_path(each) for each in idents if each.kind == kind], lambda path: unmount(self.server, path)
             )
-        self.done |= set(idents)
-        _, problem = erase(self.server, vo_folders)
+        _, problem = erase(self.server, [f"{vo_folder}/{each.name}/" for each in idents if each.kind == "vo"])
         if problem:
             raise ReconcileError(f"The folder of a removed VO is not empty yet. Run this again. {problem}")
+        self.done |= set(idents)
 
 
-def _removals(steps: Iterable[Step], kind: str) -> list[Step]:
-    return [step for step in steps if step.action == "remove" and step.ident.kind == kind]
+def _removals(steps: Iterable[Step], kinds: Collection[str]) -> list[Step]:
+    return [step for step in steps if step.action == "remove" and step.ident.kind in kinds]
 
 
 def _body(step: Step, declared: DeclaredObject) -> dict[str, Any]:

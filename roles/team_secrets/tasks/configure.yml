@@ -3,15 +3,10 @@
   egi.secrets.teams:
     login_role: configurator
     bundle: "{{ __vault_config_copy_bundle | default(omit) }}"  # in the rehearsal of a migration
+    only_revoke: "{{ vault_config_outcome.waits | default(false) }}"
     teams: "{{ team_secrets_teams }}"
   run_once: true
   register: __team_secrets_configured
-
-- name: Request a backup of the new keys
-  ansible.builtin.set_fact:  # noqa: var-naming[no-role-prefix] - the playbook takes its backup if this field is set
-    vault_config_outcome: "{{ vault_config_outcome | default({}) | combine({'owed_backup': __team_secrets_configured.owed_backup}) }}"
-  run_once: true
-  when: __team_secrets_configured.owed_backup | length > 0
 
 - name: Show new keys and former members
   egi.secrets.show:

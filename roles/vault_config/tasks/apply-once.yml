@@ -17,4 +17,3 @@
     accepted_grants: "{{ vault_config_accepted_grants }}"
   run_once: true
   register: vault_config_outcome
-  failed_when: vault_config_outcome is failed and vault_config_outcome.unfinished is undefined  # apply.yml fails after the backup

@@ -13,19 +13,9 @@
     __backup_change: "{{ vault_config_outcome.endangered | map(attribute='change') | unique | join(' or ') }}"
   when: vault_config_outcome.endangered | default([]) | length > 0
 
-- name: Apply the configuration, and keep the secrets if the backup has failed
+- name: Apply the configuration, or only revoke if the backup has failed
   ansible.builtin.include_tasks: apply-once.yml  # a skipped import would overwrite vault_config_outcome
   vars:
     __vault_config_backup_first: false
     __vault_config_backup_failed: "{{ not __backup_attempt.name }}"
   when: vault_config_outcome.endangered | default([]) | length > 0
-
-- name: Take the backup that is owed although the run has failed
-  ansible.builtin.include_tasks: take-owed-backup.yml
-  when: vault_config_outcome.unfinished is defined
-
-- name: Fail because the configuration was not applied completely
-  ansible.builtin.fail:
-    msg: "{{ vault_config_outcome.unfinished }}"
-  run_once: true
-  when: vault_config_outcome.unfinished is defined

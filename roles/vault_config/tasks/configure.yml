@@ -35,6 +35,12 @@
   vars:
     __reachability_problems: "{{ vault_config_outcome.problems | default([]) }}"
 
+- name: Show why changes wait, because a later step can fail without them
+  egi.secrets.show:
+    msg: "{{ vault_config_outcome.problems }}"
+  run_once: true
+  when: vault_config_outcome.waits | default(false)
+
 - name: Revoke the first root token
   ansible.builtin.include_role:
     name: vault_cluster

@@ -1,11 +1,13 @@
-"""What somebody has changed on the server stops only that object, and what depends on it. Carol is removed in each run."""
+"""After a conflict, a run only revokes. Carol is removed in each run."""
 
 import itertools
+import re
 import shutil
 
 import pytest
 
-from testkit.local.configured import OPERATOR, Configured, declared
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from testkit.local.configured import ISSUER, OPERATOR, Configured, Provider, declared
 from testkit.local.reconcile.declarations import JOB, quota, role
 from testkit.local.servers import Cluster
 from testkit.messages import Mentions
@@ -65,8 +67,10 @@ def remove_carol(service, declaration, **options):
     return [each for each in result["problems"] if not each.startswith("CRITICAL")]  # that one is about the lost mount
 
 
-def skipped(message):
-    return set(message.rpartition(": ")[2].removesuffix(".").split(", "))
+def waiting(problems):
+    """Return the changes that can remove a right, and the other objects that wait."""
+    lines = ([each for each in problems if each.startswith(words)] for words in ("These changes wait", "The changes of"))
+    return tuple(set(re.findall(r"\b[a-z]+:[\w/.-]*\w", str(each))) for each in lines)
 
 
 def recreate(root, path, kind):
@@ -74,31 +78,159 @@ def recreate(root, path, kind):
     root.write(path, {"type": kind})
 
 
+def convert(root, path):
+    root.write(f"sys/mounts/{path}/tune", {"options": {"version": "2"}})
+
+
 @pytest.mark.parametrize("change", ["versioning", "type"])
-def test_nothing_switches_to_a_changed_mount(service, root, at, change):
+def test_everything_waits_and_what_would_remove_a_right_is_named(service, root, at, change):
     def declaration(paths, switched, *more):
         roles = [role("jwt", "switched", **JOB, token_policies=[switched]), *more]
         return with_more(service, paths, mounts=mounts, roles=roles)
 
-    mounts = [{"path": at, "type": "kv-v1"}, {"path": f"{at}-old", "type": "kv"}]
-    paths = {"narrowed": f"{at}/*", "same": f"{at}/a", "other": "secrets/a"}
-    apply_with_carol(service, declaration(paths | {"moved": f"{at}-old/*", "old": "secrets/old"}, "old"))
-    if change == "versioning":
-        root.write(f"sys/mounts/{at}/tune", {"options": {"version": "2"}})
-    else:
-        recreate(root, f"sys/mounts/{at}", "transit")
+    mounts = [{"path": at, "type": "kv"}, {"path": f"{at}-old", "type": "kv"}]
+    apply_with_carol(service, declaration({"moved": "prod/*", "old": "secrets/old"}, "old"))
+    convert(root, at) if change == "versioning" else recreate(root, f"sys/mounts/{at}", "transit")
     mounts.pop()
-    paths |= {"narrowed": f"{at}/public/*", "other": "secrets/b", "moved": f"{at}/*"}
-    wanted = declaration(paths, "same", role("jwt", "new", **JOB, token_policies=["moved"]))
+    wanted = declaration({"moved": f"{at}/*", "new": "secrets/b"}, "new", role("jwt", "new", **JOB))
 
-    conflict, others = remove_carol(service, wanted, remove=[f"mount:{at}-old"])
+    conflict, *others = remove_carol(service, wanted, remove=[f"mount:{at}-old"])
 
-    assert conflict == Mentions(f"mount:{at} ", "cannot be downgraded" if change == "versioning" else "the type transit")
-    assert skipped(others) == {"policy:moved", "policy:old", "role:jwt/switched", "role:jwt/new", f"mount:{at}-old"}
-    for name, path in {"narrowed": f"{at}/public/*", "other": "secrets/b", "moved": f"{at}-old/*"}.items():
-        assert path in root.read(f"sys/policies/acl/{name}")["policy"]
+    assert conflict == Mentions(
+        f"mount:{at} ", "without data/ no longer match" if change == "versioning" else "type transit"
+    )
+    assert waiting(others) == (
+        {"policy:moved", "policy:old", "role:jwt/switched"},
+        {"policy:new", "role:jwt/new", f"mount:{at}-old"},
+    )
+    assert Mentions("still in effect", "block_user") in others
+    assert "prod/*" in root.read("sys/policies/acl/moved")["policy"]
     assert (root.read("auth/jwt/role/switched")["token_policies"], root.read("auth/jwt/role/new")) == (["old"], None)
     assert f"{at}-old/" in root.read("sys/mounts")
+
+
+def test_a_mount_without_the_option_version_has_version_1(service, root, at):
+    for kind in ("kv", "kv-v1", "kv"):
+        result = service.run(with_more(service, mounts=[{"path": at, "type": kind}])).succeeded()
+        assert ({"action": "update", "id": f"mount:{at}"} in result["plan"], result["problems"]) == (False, [])
+
+
+def test_the_folder_of_a_vo_waits_while_the_users_mount_is_converted(tmp_path, authority):
+    with Configured.running(Cluster(tmp_path, ["one"], authority)) as service:
+        service.run().succeeded()
+        convert(service.client(), "secrets")
+        wanted = declared(service.provider)
+        wanted["vos"].pop()
+
+        for _ in range(2):
+            result = service.run(wanted, remove=["vo:vo.two"]).succeeded()
+            assert ("vo:vo.two" in str(result["plan"]), "vo:vo.two" in waiting(result["problems"])[1]) == (False, True)
+            assert ("Declare" in result["problems"][0], "does not exist" in str(result["notes"])) == (False, False)
+            assert "Restore a backup" in result["problems"][0]
+
+
+def in_conflict(service, at, **more):
+    """Return a declaration whose mount `at` has another type than on the server."""
+    recreate(service.client(), f"sys/mounts/{at}", "transit")
+    return with_more(service, {"old": "a", "new": "b"}, mounts=[{"path": at, "type": "kv"}], **more)
+
+
+DEVICE = {"role_type": "oidc", "user_claim": "sub", "allowed_redirect_uris": ["https://a.test"], "callback_mode": "device"}
+CLAIMS = {"role_type": "jwt", "user_claim": "sub", "expiration_leeway": -1}
+GLOB = {"bound_claims_type": "glob"}
+
+
+def claims(**values):
+    return {"bound_claims": values}
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        ("jwt", CLAIMS, claims(a=["1", "2"], b=7), claims(a=["2", "3"], c="x"), claims(a=["2"], b=7, c=["x"])),
+        ("jwt", DEVICE | GLOB, claims(sub="*@egi.eu"), claims(sub=["a@egi.eu", "b@x"]), claims(sub=["a@egi.eu"])),
+        ("jwt", CLAIMS, claims(sub=["a1", "b1"]), claims(sub="a*") | GLOB, claims(sub=["a1"])),
+        ("jwt", CLAIMS, claims(a="1"), claims(a=["1", "2"]), {}),
+        ("jwt", JOB, {"bound_audiences": ["a", "b"]}, {"bound_audiences": ["b", "c"]}, {"bound_audiences": ["b"]}),
+        ("jwt", CLAIMS, {"bound_subject": "a"}, {"bound_subject": "b"}, None),
+        ("jwt", CLAIMS, claims(a="1"), claims(a=1), None),
+        *(
+            ("approle", {"local_secret_ids": True}, {field: old}, {field: new}, {field: kept})
+            for field, old, new, kept in [
+                ("token_bound_cidrs", ["192.0.2.1", "192.0.2.2"], ["192.0.2.2", "192.0.2.3"], ["192.0.2.2"]),
+                ("secret_id_bound_cidrs", ["192.0.2.0/24"], ["192.0.2.7/32", "2001:db8::/32"], ["192.0.2.7/32"]),
+                ("secret_id_bound_cidrs", ["192.0.2.1/32"], ["192.0.2.2/32"], ["0.0.0.0/32"]),
+                ("secret_id_bound_cidrs", [], ["192.0.2.2/32"], ["192.0.2.2/32"]),
+            ]
+        ),
+    ],
+)
+def test_a_role_loses_users_gains_nobody_and_is_otherwise_unchanged(service, root, at, case):
+    auth, common, before, after, expected = case
+    old, new = role(auth, at, **common, **before, token_policies=["old"], token_ttl="5m"), role(auth, at, **common, **after)
+    new["settings"]["token_policies"] = ["new"]
+    service.run(with_more(service, {"old": "a"}, roles=[old])).succeeded()
+    stored, wanted = root.read(f"auth/{auth}/role/{at}"), in_conflict(service, at, roles=[new])
+
+    first, second = (service.run(wanted).succeeded() for _ in range(2))
+
+    assert root.read(f"auth/{auth}/role/{at}") == (None if expected is None else stored | expected)
+    assert (second["changed"], "was written" in str(first["problems"])) == (False, False)
+    assert f"role:{auth}/{at}" in waiting(first["problems"])[0]
+
+
+def test_a_certificate_login_loses_a_name_and_gains_none(service, root, at):
+    def method(*names):
+        login = {"certificate": service.cluster.ca_file.read_text(), "allowed_common_names": list(names), "ttl": "5m"}
+        return [{"path": at, "type": "cert", "objects": {"certs/web": login}}]
+
+    service.run(with_more(service, auth=method("a.test", "b.test"))).succeeded()
+    stored = root.read(f"auth/{at}/certs/web")
+
+    result = service.run(in_conflict(service, at, auth=method("b.test", "c.test"))).succeeded()
+
+    assert root.read(f"auth/{at}/certs/web") == stored | {"allowed_common_names": ["b.test"]}
+    assert "was written" not in str(result["problems"])
+
+
+def test_a_role_that_only_loses_users_does_not_wait(service, at):
+    service.run(with_more(service, roles=[role("jwt", at, **CLAIMS, **claims(a=["1", "2"]))])).succeeded()
+
+    result = service.run(in_conflict(service, at, roles=[role("jwt", at, **CLAIMS, **claims(a="1"))])).succeeded()
+
+    assert (result["plan"], f"role:jwt/{at}" in str(result["problems"])) == (
+        [{"action": "update", "id": f"role:jwt/{at}"}],
+        False,
+    )
+
+
+def test_the_operators_login_is_tested_with_the_settings_that_stay(service, root, at):
+    apply_with_carol(service, with_more(service))
+    wanted, other = in_conflict(service, at), Provider()
+    wanted["auth"][0] |= {
+        "settings": {"jwt_validation_pubkeys": [other.public_key], "bound_issuer": ISSUER},
+        "description": "b",
+    }
+
+    assert "would not work" in service.run(wanted, token=service.root, jwt=other.token(OPERATOR)).refused()
+    assert waiting(remove_carol(service, wanted))[0] == {"auth:jwt", "config:jwt"}
+
+
+def test_the_advice_for_the_services_own_auth_method_works(service, root):
+    apply_with_carol(service, with_more(service))
+    carol = service.log_in("operator", CAROL)
+    recreate(root, "sys/auth/approle", "userpass")
+
+    problems = service.run(jwt=service.operator_token).succeeded()["problems"]
+
+    assert ("bao auth disable approle" in problems[0], problems[-1]) == (
+        True,
+        Mentions("Resolve the conflict", "block_user"),
+    )
+    root.delete("sys/auth/approle")
+    service.run(jwt=service.operator_token).succeeded()
+    with pytest.raises(RefusedError, match="403"):
+        carol.read("auth/token/lookup-self")
 
 
 def test_the_operators_policy_never_waits(service, root, at):
@@ -114,7 +246,7 @@ def test_the_operators_policy_never_waits(service, root, at):
     assert rule.strip() in root.read("sys/policies/acl/configurator")["policy"]
 
 
-def test_roles_of_a_replaced_ca_are_narrowed_and_deleted_but_not_created(service, root, at):
+def test_roles_of_a_replaced_ca_are_deleted_but_not_written(service, root, at):
     def declaration(**roles):
         objects = {"config/ca": {"key_type": "ed25519"}} | {f"roles/{name}": each for name, each in roles.items()}
         paths = {"signer": f"{at}/sign/new"} if "new" in roles else {}
@@ -125,10 +257,10 @@ def test_roles_of_a_replaced_ca_are_narrowed_and_deleted_but_not_created(service
     root.write(f"{at}/config/ca", {"key_type": "ed25519"})
     wanted = declaration(admins=ADMINS | {"allowed_users": ["admin"]}, new=ADMINS)
 
-    conflict, others = remove_carol(service, wanted)
+    conflict, *others = remove_carol(service, wanted)
 
-    assert (root.names(f"{at}/roles"), root.read(f"{at}/roles/admins")["allowed_users"]) == (["admins"], "admin")
-    assert (conflict, skipped(others)) == (Mentions("This CA was replaced"), {f"object:{at}/roles/new", "policy:signer"})
+    assert (conflict, root.names(f"{at}/roles")) == (Mentions("This CA was replaced"), ["admins"])
+    assert waiting(others) == ({f"object:{at}/roles/admins"}, {f"object:{at}/roles/new", "policy:signer"})
 
 
 def test_nothing_is_created_beside_a_key_whose_conflict_only_the_run_can_see(service, root, at):
@@ -136,9 +268,11 @@ def test_nothing_is_created_beside_a_key_whose_conflict_only_the_run_can_see(ser
     root.write(f"{at}/keys/a", {"type": "ed25519"})
     mount = {"path": at, "type": "transit", "objects": {"keys/a": {"type": "aes256-gcm96"}, "keys/b": {}}}
 
-    conflict, others = service.run(with_more(service, mounts=[mount]), jwt=service.operator_token).succeeded()["problems"]
+    wanted = with_more(service, {"user": f"{at}/*"}, mounts=[mount])
 
-    assert (conflict, skipped(others)) == (Mentions("type is ed25519"), {f"key:{at}/keys/b"})
+    conflict, *others = service.run(wanted, jwt=service.operator_token).succeeded()["problems"]
+
+    assert (conflict, waiting(others)[1]) == (Mentions("type is ed25519"), {f"key:{at}/keys/b", "policy:user"})
     assert root.names(f"{at}/keys") == ["a"]
 
 
@@ -149,9 +283,9 @@ def test_a_mount_of_another_type_keeps_its_roles_and_the_record_of_its_lost_key(
     recreate(root, f"sys/mounts/{at}", "pki")
     root.write(f"{at}/roles/admins", {"allowed_domains": ["example.org"]})
 
-    _, others = remove_carol(service, with_more(service, mounts=mounts))
+    problems = remove_carol(service, with_more(service, mounts=mounts))
 
-    assert skipped(others) == {f"key:{at}/config/ca", f"object:{at}/roles/admins"}
+    assert waiting(problems)[1] == {f"key:{at}/config/ca", f"object:{at}/roles/admins"}
     assert root.read(f"{at}/roles/admins")["allowed_domains"] == ["example.org"]
     recreate(root, f"sys/mounts/{at}", "ssh")
     assert Mentions("This key existed") in service.run(with_more(service, mounts=mounts)).succeeded()["problems"]
@@ -172,22 +306,22 @@ def test_nothing_is_created_in_an_auth_method_of_another_type(service, root, at,
     if kind != "userpass":
         root.write(f"auth/{at}/role/job", {**JOB, "bound_claims": {"a": ["1", "2"]}})
 
-    conflict, others = remove_carol(service, declaration(["1"]))
+    conflict, *others = remove_carol(service, declaration(["1"]))
 
-    waiting = {f"config:{at}", f"role:{at}/other", f"group:{at}", f"policy:{at}"}
-    assert skipped(others) == waiting | (set() if kind == "oidc" else {f"role:{at}/job"})
+    expected = {f"config:{at}", f"role:{at}/other", f"group:{at}", f"policy:{at}"}
+    assert set.union(*waiting(others)) == expected | (set() if kind == "oidc" else {f"role:{at}/job"})
     assert (conflict, root.read(f"auth/{at}/role/other")) == (Mentions(f"the type {kind}"), None)
     if kind == "oidc":
         assert root.read(f"auth/{at}/role/job")["bound_claims"] == {"a": ["1"]}
 
 
-def test_a_fixed_field_stops_only_its_role(service, root, at):
+def test_a_fixed_field_is_a_conflict(service, root, at):
     apply_with_carol(service, with_more(service, roles=[role("approle", at, local_secret_ids=True)]))
 
     problems = remove_carol(service, with_more(service, roles=[role("approle", at), role("approle", "new")]))
 
-    assert problems == [Mentions(f"role:approle/{at}", "local_secret_ids is True")]
-    assert root.read("auth/approle/role/new")
+    assert problems[0] == Mentions(f"role:approle/{at}", "local_secret_ids is True")
+    assert (waiting(problems)[1], root.read("auth/approle/role/new")) == ({"role:approle/new"}, None)
 
 
 def test_a_mount_and_a_rate_limit_wait_for_a_path_that_somebody_else_has_taken(service, root, at):
@@ -197,10 +331,10 @@ def test_a_mount_and_a_rate_limit_wait_for_a_path_that_somebody_else_has_taken(s
     mounts = [{"path": at, "type": "transit", "objects": {"keys/a": {}}}]
     wanted = with_more(service, mounts=mounts, quotas=[quota("ours", "secrets/"), quota("inside", at)])
 
-    mount, limit, others = remove_carol(service, wanted)
+    mount, limit, *others = remove_carol(service, wanted)
 
     assert (mount, limit) == (Mentions(f"while mount:{at}/theirs exists"), Mentions("quota:theirs is not in the inventory"))
-    assert skipped(others) == {f"key:{at}/keys/a", "quota:inside"}
+    assert waiting(others)[1] == {f"key:{at}/keys/a", "quota:inside"}
 
 
 @pytest.mark.parametrize("preflight", [True, False])

@@ -18,7 +18,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server as Client
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret, Transport
-from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import access, apply, grants, ledger, review
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import access, apply, backups, grants, ledger, review
 from testkit import failing_reads
 from testkit.local.reconcile.own_mounts import ADMINS, ROOT_CA, WEB, engines, pki, serving
 from testkit.paths import ROOT
@@ -315,7 +315,7 @@ def test_a_client_certificate_logs_in_until_it_is_undeclared(service, at, tmp_pa
     assert grants.find(service.root, service.declaration([mount], [method]).all_objects({}), {}, ()) == []
 
     service.root.write(f"auth/{at}/certs/web", {"allowed_common_names": "*", "policies": "operator", "token_period": 60})
-    assert access.closed_logins(service.converge(mount, auth=[method]).plan)
+    assert backups.is_needed_after(service.converge(mount, auth=[method]).plan)
     assert (log_in("a.example.org")["policies"], log_in("b.example.org")) == (["app", "default"], None)
 
     removal = service.converge(mount, auth=[method | {"objects": {}}])
@@ -395,7 +395,7 @@ def replace_the_ca(root, mount, **fields):
         root.write(f"{mount}/root/generate/internal", ROOT_CA | fields)
 
 
-def test_a_rotated_ca_stops_only_the_creations_in_its_mount(service, at):
+def test_a_rotated_ca_delays_no_revocation(service, at):
     service.converge(*engines(at), auth=[{"path": at, "type": "userpass"}])
     service.root.write("auth/approle/role/leaked", {})
     stored = ledger.read(service.root)
@@ -407,12 +407,12 @@ def test_a_rotated_ca_stops_only_the_creations_in_its_mount(service, at):
 
     result = service.run(*mounts, remove=[f"auth:{at}"])
 
-    conflict, skipped = result.problems
+    conflict, *_, waiting = result.problems
     assert conflict.startswith(f"key:{at}/pki/root/generate/internal: ")
-    assert skipped.endswith(f": object:{at}/pki/roles/new.")
-    assert steps(result, at) == {f"remove auth:{at}", f"create object:{at}/ssh/roles/new"}
+    assert waiting.endswith(f": object:{at}/pki/roles/new, object:{at}/ssh/roles/new.")
+    assert steps(result, at) == {f"remove auth:{at}"}
     assert (service.root.read("auth/approle/role/leaked"), f"{at}/" in service.root.read("sys/auth")) == (None, False)
-    assert (service.root.names(f"{at}/pki/roles"), service.root.names(f"{at}/ssh/roles")) == (["web"], ["admins", "new"])
+    assert (service.root.names(f"{at}/pki/roles"), service.root.names(f"{at}/ssh/roles")) == (["web"], ["admins"])
 
 
 @pytest.mark.parametrize("mount", ["pki", "ssh"])
@@ -446,7 +446,21 @@ def test_only_a_run_that_generates_a_key_needs_a_backup(service, at):
     first = service.run(*engines(at))
     service.root.delete(f"{at}/pki/roles/web")
 
-    assert (first.plan.generates_keys, service.run(*engines(at)).plan.generates_keys) == (True, False)
+    assert (len(first.plan.new_keys), backups.is_needed_after(service.run(*engines(at)).plan)) == (3, False)
+
+
+@pytest.mark.parametrize(
+    ("settings", "note"),
+    [({"auto_rebuild": True}, "takes up to 60 hours"), ({"disable": True}, "never appears"), ({}, None)],
+)
+def test_a_plan_says_if_a_revocation_takes_more_than_an_hour(service, at, settings, note):
+    service.root.write(f"sys/mounts/{at}", {"type": "pki"})
+    service.root.write(f"{at}/config/crl", settings)
+    service.converge(pki(at, {}))
+
+    notes = [each for each in service.run(pki(at, {}), login="review").notes if f"{at}/config/crl" in each]
+
+    assert [note in each for each in notes] == ([True] if note else [])
 
 
 def test_a_role_can_name_its_issuer(service, at):
@@ -480,7 +494,7 @@ def test_templates_that_the_server_has_already_fail_the_run_at_its_end(service, 
     service.converge(pki(at, {}), auth=[{"path": at, "type": "userpass"}])
     service.root.write(f"{at}/config/urls", TEMPLATES)
 
-    for _ in range(2):  # only the second run may read them before it changes anything
+    for _ in range(2):  # the first run lacks the permission to read them
         (problem,) = service.run(pki(at, {"config/urls": TEMPLATES}), remove=[f"auth:{at}"]).problems
         assert ("Declare config/cluster" in problem, f"{at}/" in service.root.read("sys/auth")) == (True, False)
 

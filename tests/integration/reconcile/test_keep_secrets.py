@@ -1,15 +1,21 @@
 """After a failed backup, a run destroys no secret, and still revokes."""
 
+import itertools
+import json
 import shutil
+from contextlib import suppress
+from unittest import mock
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from testkit.local.configured import Configured, declared
 from testkit.local.reconcile.declarations import JOB, role
 from testkit.local.servers import Cluster
 from testkit.messages import Mentions
 from testkit.paths import ROOT
+from testkit.waiting import wait_for
 
 SECRETS = ("secrets/vos/vo.two/x", "archive/x", "apps/x")
 
@@ -29,7 +35,7 @@ def with_more(service, paths, **more):
     return base | {kind: [*base[kind], *objects] for kind, objects in more.items()}
 
 
-def test_deletions_and_conversions_wait_with_their_policies_and_all_else_is_applied(service):
+def test_deletions_and_conversions_wait_with_all_else_but_revocations(service):
     root = service.client()
     before = with_more(
         service,
@@ -60,11 +66,13 @@ def test_deletions_and_conversions_wait_with_their_policies_and_all_else_is_appl
 
     assert [root.read(path) for path in SECRETS] == [{"a": "b"}] * 3
     assert service.log_in("switched", "job").read("apps/x") == {"a": "b"}
-    assert {"auth:people", "role:jwt/vo.two", "policy:revoked", "policy:other", "role:jwt/narrowed"} <= {
-        step["id"] for step in first["plan"]
+    assert {step["id"] for step in first["plan"]} == {
+        *("auth:people", "role:jwt/vo.two", "role:jwt/vo.two.writers", "role:jwt/narrowed")
     }
+    assert service.log_in("narrowed", "job", a="1").read("apps/x") == {"a": "b"}
+    assert Mentions("still in effect", "update policy:other", "remove policy:revoked") in first["problems"]
     assert "is converted" not in str(first["notes"])
-    assert {step["id"] for step in service.run(after, remove=remove).succeeded()["plan"]} == {
+    assert {step["id"] for step in service.run(after, remove=remove).succeeded()["plan"]} > {
         *("vo:vo.two", "mount:archive", "mount:apps"),
         *("policy:edited", "policy:new", "policy:old", "role:jwt/switched"),
     }
@@ -132,3 +140,52 @@ def test_a_denied_secret_stays_closed_while_its_conversion_waits(service):
 
     with pytest.raises(RefusedError, match="403"):
         service.log_in("app", "job").read("apps/admin")
+
+
+def readable(client, mount):
+    """Return the secrets that a token can read with either version, once the mount answers."""
+
+    def read(path):
+        with suppress(RefusedError):
+            return client.read(f"{mount}/{path}")
+
+    wait_for(lambda: read("open") or read("data/open"), 60)
+    return {name for name in ("open", "admin") if read(name) or read(f"data/{name}")}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("fault", [SystemExit, RefusedError("one", 400, [], "Refused.")], ids=["killed", "refused"])
+@pytest.mark.parametrize(("name", "form"), [("app", "hcl"), ("app", "json"), ("renamed", "hcl")])
+def test_a_denied_secret_stays_closed_wherever_a_conversion_stops(service, fault, name, form):
+    rules = {"${mount}/*": {"capabilities": ["read"]}, "${mount}/${denied}": {"capabilities": ["deny"]}}
+    hcl = "".join(f'path "{path}" {{ capabilities = {json.dumps(each["capabilities"])} }}\n' for path, each in rules.items())
+    (service.policy_dir / "app").write_text(hcl if form == "hcl" else json.dumps({"path": rules}))
+    write, root = Server.write, service.client()
+
+    def declaration(mount, kind, policy, denied):
+        roles = [role("jwt", "app", **JOB, token_policies=[policy])]
+        found = with_more(service, {}, mounts=[{"path": mount, "type": kind}], roles=roles)
+        found["policies"].append({"name": policy, "file": "app", "variables": {"mount": mount, "denied": denied}})
+        return found
+
+    for last in itertools.count():
+        mount, writes = f"apps{last}", []
+        service.run(declaration(mount, "kv", "app", "admin")).succeeded()
+        for secret in ("open", "admin"):
+            root.write(f"{mount}/{secret}", {"a": "b"})
+        old, wanted = service.log_in("app", "job"), declaration(mount, "kv-v2", name, "data/admin")
+
+        def failing(server, path, body, writes=writes, last=last):
+            writes += [] if path.startswith("operations/") else [path]
+            if writes[last:] == [path]:
+                raise fault
+            return write(server, path, body)
+
+        with mock.patch.object(Server, "write", failing), suppress(SystemExit):
+            service.run(wanted)
+        if not writes[last:]:
+            break
+        assert [readable(each, mount) for each in (old, service.log_in("app", "job"))] == [{"open"}] * 2, writes
+        service.run(wanted).succeeded()
+        assert (readable(service.log_in("app", "job"), mount), service.run(wanted)["changed"]) == ({"open"}, False)
+    assert last >= 3

@@ -100,8 +100,24 @@ def test_a_backup_is_owed_until_a_run_has_taken_or_declined_it(tmp_path, people,
 
         repository.set(vault_config_roles=[])
         (host / "away").rename(host / "settings.json")
-        assert play(code) == Mentions("An earlier run has revoked access", "new.backup has this change")
+        assert play(code) == Mentions(
+            "An earlier run has changed access", "also skips the backup before", "new.backup has this"
+        )
         assert (root.read(record), (host / "snapshot").exists()) == (None, True)
+
+
+@pytest.mark.parametrize(("playbook", "code"), [("deploy.config", 4), ("operate.apply_config", 0)])
+def test_the_backup_is_taken_although_the_step_for_teams_fails(tmp_path, people, playbook, code):
+    with running(tmp_path) as service:
+        repository, host, play = prepare(tmp_path, people, service, playbook)
+        root = service.server.client()
+        repository.set(**TEAM)
+        play(code, "-e new_backup=false")
+        root.write("team_keys/keys/infra.backups/config", {"exportable": True})
+        repository.set(team_secrets_teams=[TEAM["team_secrets_teams"][0] | {"signing_keys": [{"name": "releases"}]}])
+
+        assert play(code or 2) == Mentions("can be exported", "new.backup has this change")
+        assert ((host / "snapshot").exists(), root.read("operations/data/ledger/backup-owed")) == (True, None)
 
 
 def test_only_a_run_that_destroys_secrets_reads_twice_and_takes_a_backup_first(tmp_path, people):

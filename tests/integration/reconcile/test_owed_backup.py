@@ -7,6 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
 from testkit.local.configured import Configured, declared
 from testkit.local.plugins import run_plugin
 from testkit.local.reconcile.declarations import JOB, role
@@ -45,12 +46,40 @@ def service(server):
 
 
 def test_a_run_that_only_adds_owes_no_backup(service):
-    assert not apply(service, roles=[role("approle", "leaked"), role("approle", "new")]).succeeded()["owed_backup"]
+    vos = [{"name": "vo.new", "entitlement": "urn:new"}]
+    assert not apply(service, roles=[role("approle", "leaked"), role("approle", "new")], vos=vos).succeeded()["owed_backup"]
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda wanted: wanted["roles"][0]["settings"].update(bound_subject="ada@egi.eu"),
+        lambda wanted: wanted["roles"][0]["settings"].update(token_policies=[]),
+        lambda wanted: wanted["roles"][3]["settings"].update(token_bound_cidrs=["192.0.2.1"]),
+        lambda wanted: wanted["policies"][1].update(file="default.hcl"),
+        lambda wanted: wanted["vos"][0].update(members="read"),
+    ],
+    ids=["subject", "policy of a role", "address", "text of a policy", "members only read"],
+)
+def test_any_change_of_access_owes_a_backup(service, change):
+    wanted = declared(service.provider)
+    wanted["roles"].append(role("approle", "leaked"))
+    change(wanted)
+    assert service.run(wanted).succeeded()["owed_backup"]
+
+
+def test_a_run_that_fails_late_or_is_refused_returns_the_backup_that_is_owed(service):
+    with mock.patch.object(ledger, "record_version", side_effect=RefusedError("one", 500, [], "The write failed.")):
+        late = apply(service)
+    refused = apply(service, roles=[role("jwt", "typo", **JOB, token_tll="1h")])
+
+    assert ("The write failed" in late.refused(), "token_tll" in refused.refused()) == (True, True)
+    assert late["owed_backup"] == refused["owed_backup"] != ""
 
 
 def test_a_backup_is_owed_after_a_refused_write_until_it_is_cleared(service):
     failed = apply(service, roles=[role("jwt", "lasting", **JOB, token_period="900h")])
-    assert (failed["unfinished"], service.client().read("auth/approle/role/leaked")) == (failed.refused(), None)
+    assert ("HTTP 400" in failed.refused(), service.client().read("auth/approle/role/leaked")) == (True, None)
     apply(service).succeeded()
 
     unchanged = apply(service).succeeded()

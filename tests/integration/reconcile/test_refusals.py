@@ -177,3 +177,32 @@ def test_a_vo_with_writers_must_say_what_its_members_may_do(service, root):
     fewer["roles"].pop()
     (problem,) = service.run(fewer).succeeded()["problems"]
     assert ("all its members can write" in problem, root.read("auth/approle/role/backup")) == (True, None)
+
+
+def test_a_huge_name_is_not_printed(service):
+    message = service.run(
+        with_more(service, vos=[{"name": "a" * 5_000_000, "entitlement": "urn:a"}]), validate_only=True
+    ).refused()
+    assert (len(message) < 1000, "at most 200" in message) == (True, True)
+
+
+@pytest.mark.parametrize(
+    "text", ['path "a' + '\\"' * 200_000, 'path "' + "$${" * 150_000 + '" {}', "\n" * 400_000 + "a"], ids=len
+)
+def test_a_broken_policy_is_refused_in_linear_time(service, text):
+    """With a quadratic search, each of these takes from many minutes to hours."""
+    (service.policy_dir / "broken.hcl").write_text(text)
+    wanted = with_more(service, policies=[{"name": "broken", "file": "broken.hcl"}])
+    assert "Policy broken" in service.run(wanted, validate_only=True).refused()
+
+
+def test_a_plan_shows_a_removed_deny_rule_as_a_gain_and_a_new_one_as_a_loss(service, root):
+    wanted = with_more(service, policies=RULES, roles=[role("approle", "app", token_policies=["rules"])])
+    write_rule(service, "secrets/old")
+    service.run(wanted).succeeded()
+    write_rule(service, "secrets/new")
+
+    plan = service.run(wanted, check_mode=True, review=True).succeeded()["markdown"]
+
+    assert "**gains** what other rules allow on `secrets/old` (removed deny rule in policy `rules`)" in plan
+    assert "**loses** what other rules allow on `secrets/new` (new deny rule in policy `rules`)" in plan

@@ -20,6 +20,7 @@ GRACE = "auto_rebuild_grace_period"
 _HOUR = 3600  # seconds between two rebuilds
 _SHARE = 1 / 4  # of `expiry`, if that is less than an hour
 _DEFAULT_EXPIRY = 72 * _HOUR
+_DEFAULT_GRACE = 12 * _HOUR
 _TIMEOUT = 90.0  # seconds for a rebuild, which reads each revoked certificate
 
 Json = Mapping[str, Any]
@@ -44,6 +45,16 @@ def with_defaults(settings: Json) -> dict[str, Any]:
 def expiry(settings: Json) -> int:
     """Return the seconds for which a list is valid."""
     return int(seconds(str(settings.get("expiry"))) or _DEFAULT_EXPIRY)
+
+
+def delay(settings: Json) -> str:
+    """Return how long a revocation takes to reach clients with these settings, if that is more than an hour; or else ""."""
+    if same(True, settings.get("disable")):
+        return "never appears in the revocation list, because `disable` is set"
+    waiting = expiry(settings) - (seconds(str(settings.get(GRACE))) or _DEFAULT_GRACE)
+    if waiting <= _HOUR or not same(True, settings.get("auto_rebuild")):
+        return ""
+    return f"takes up to {waiting / _HOUR:.3g} hours to appear in the revocation list, because of {GRACE}"
 
 
 def rebuild(server: Server, place: Place) -> None:

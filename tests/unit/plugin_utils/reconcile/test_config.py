@@ -127,11 +127,11 @@ PLAN = Plan(
         Step("create", Ident("policy", "new"), DeclaredObject(Ident("policy", "new"), {}), {}, {"policy": "a\nb\n"}),
         Step("update", Ident("role", "jwt/x"), DeclaredObject(Ident("role", "jwt/x"), {}), {"ttl": 1}, {"ttl": 2}),
         Step("remove", Ident("policy", "old")),
+        Step("remove", Ident("vo", "two"), before={"secrets": "all in its folder"}),
     ],
     foreign=[],
     kept=["vo:one", "auth:ldap", "config:ldap", "mount:old"],
     adopted=[],
-    removed_vos=["two"],
 )
 
 

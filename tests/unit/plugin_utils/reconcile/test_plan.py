@@ -55,7 +55,7 @@ def test_nothing_is_left_to_do_after_a_plan(
     plan = make(declared, live, ledger)
     after = applied(plan, live)
     kept = plans.without_removed(plans.with_names(ledger.managed, declared), plan)
-    assert not make(declared, after, Ledger(kept)).changes
+    assert not make(declared, after, Ledger(kept)).steps
 
 
 @given(configurations, configurations, st.sets(idents))
@@ -133,14 +133,14 @@ def test_missing_objects_are_no_longer_managed() -> None:
 def test_policy_default_is_never_removed() -> None:
     existing: dict[Ident, dict[str, object]] = {Ident("policy", "default"): {"policy": "x"}}
     plan = make({}, live_of(existing), ledger_of(existing))
-    assert not plan.changes
+    assert not plan.steps
     assert plan.foreign == []
 
 
 def test_partial_plan_removes_nothing() -> None:
     existing: dict[Ident, dict[str, object]] = {Ident("policy", "old"): {}}
     plan = plans.make([], live_of(existing), ledger_of(existing), vos=(), remove=(), partial=True)
-    assert not plan.changes
+    assert not plan.steps
 
 
 def test_the_hash_of_a_secret_is_salted_and_matches_only_that_secret() -> None:
