@@ -3,6 +3,7 @@
 # cluster, which would be sealed: egi.secrets.operate.upgrade_cluster does.
 #
 # Options         -e returning_operator=NAME admits a removed operator again (docs/runbooks/checkouts.md).
+#                 -e generate_keys=true generates the declared keys that a restored backup lacks.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Validate the inventory and the hosts

@@ -24,7 +24,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
-        options: { new_backup: bool }
+        options: { new_backup: bool, generate_keys: bool }
       run_once: true
 
     - name: Check that the checkout is up to date

@@ -12,7 +12,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
-        options: { new_backup: bool }
+        options: { new_backup: bool, generate_keys: bool }
       run_once: true
 
     - name: Continue without hosts that are down

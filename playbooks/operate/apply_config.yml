@@ -6,6 +6,7 @@
 #                 of access. Without them, a run that should delete secrets only revokes, and fails at its end. It also needs them to
 #                 stop encrypting backups to a removed or replaced PGP key, and fails at its end until that is done.
 # Options         -e new_backup=false skips both backups, and one that an earlier run still owes.
+#                 -e generate_keys=true generates the declared keys that a restored backup lacks.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
 #                 (docs/runbooks/checkouts.md).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
@@ -23,7 +24,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
         applies_inventory: true
-        options: { new_backup: bool }
+        options: { new_backup: bool, generate_keys: bool }
       run_once: true
 
     - name: Refuse to run during the migration from an old Vault
@@ -67,6 +68,11 @@
                 name: team_secrets
                 tasks_from: configure
               when: __vault_config_has_teams
+
+            - name: Allow new keys again after a restore
+              ansible.builtin.import_role:
+                name: vault_config
+                tasks_from: end-restore
 
           always:
             - name: Release the lock

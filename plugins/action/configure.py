@@ -45,7 +45,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.plan import 
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile.report import diff_of, kept_objects, steps_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 
-_RUN_OPTIONS = ("access_only", "lock_out_all_vos", "isolated", "backup_first", "keep_secrets")
+_RUN_OPTIONS = ("access_only", "lock_out_all_vos", "isolated", "backup_first", "keep_secrets", "after_restore")
 
 
 class ActionModule(Operation):
@@ -89,6 +89,7 @@ class ActionModule(Operation):
         "backup_first": {"type": "bool", "default": False},
         # That backup has failed. If the run would destroy secrets, it only revokes.
         "keep_secrets": {"type": "bool", "default": False},
+        "after_restore": {"type": "bool", "default": False},  # Generate no key. The result `lacks_keys` says if one waits.
         "accept_mount": {"type": "str", "default": ""},  # Accessor of a new mount that replaces a deleted one.
         # Also search entities, groups, aliases, token roles and auth methods for undeclared permissions.
         "find_grants": {"type": "bool", "default": False},
@@ -188,10 +189,12 @@ class ActionModule(Operation):
             "notes": [
                 *result.notes,
                 *audited.notes,
+                *(_keys_of_new_policies(declared, result.plan) if self.check_mode else ()),
                 *policies.override_warnings(Path(options["policy_dir"]), declaration.templates),
             ],
             "problems": [*result.problems, *unrecorded],
             "waits": result.plan.waits,
+            "lacks_keys": any(ident.kind == "key" for ident in result.plan.unwritten),
             "not_compared": not_compared,
             "moved": old.moved,
             "acted_as": name,
@@ -246,6 +249,13 @@ def _without_new_operators(
     if left_out == people:
         raise ReconcileError("\n".join([*problems[:2], "Nothing was changed, because no operator would remain."]))
     return replace(declaration, objects=access.without_operators(declaration.objects, left_out)), problems
+
+
+def _keys_of_new_policies(declared: dict[str, Any], plan: Plan) -> list[str]:
+    """Return a note for each key that a later step generates. A plan may not read them, so it goes by their policies."""
+    new = {step.ident for step in plan.steps if step.action == "create"}
+    keys = {each["key"] for each in declared["policies"] if each.get("key") and Ident("policy", each["name"]) in new}
+    return [f"key:{key} is generated, unless it exists." for key in sorted(keys)]
 
 
 def _owed(run: Run | None) -> dict[str, Any]:

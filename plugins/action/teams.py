@@ -41,6 +41,7 @@ class ActionModule(Operation):
         "former_members": {"type": "bool", "default": True},
         # The result `waits` of `configure`. The teams' mounts and policies may then be missing, or be the old ones.
         "only_revoke": {"type": "bool", "default": False},
+        "after_restore": {"type": "bool", "default": False},  # Create no key, and return `problems` about missing ones.
         # Only validate `teams`, `policies`, `roles` and `objects`. This needs no server and no login.
         "validate_only": {"type": "bool", "default": False},
         # The other declared policies: name, file, variables.
@@ -81,8 +82,12 @@ class ActionModule(Operation):
             former = upkeep.former_members(server, teams) if options["former_members"] else {}
             for entity in () if self.check_mode else former:
                 server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
-            created = [] if self.check_mode else upkeep.create_keys(server, applied, backup)
+            missing = (
+                [] if self.check_mode else upkeep.create_keys(server, applied, backup, dry_run=options["after_restore"])
+            )
             bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(applied) else []
+        created = [] if options["after_restore"] else missing
+        result["problems"] = [guards.key_after_restore(f"key:{objects.KEYS}/keys/{name}") for name in missing if not created]
         messages = [f"The key {name} was created." for name in created] + backup.warnings
         messages += [
             f"{subject} is in no team any more, and their tokens {'would be' if self.check_mode else 'were'} revoked. For "

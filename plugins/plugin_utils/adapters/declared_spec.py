@@ -57,6 +57,7 @@ DECLARED: Spec = {
                 "options": {
                     "name": {"type": "str", "required": True},
                     "file": {"type": "str", "required": True},  # File in `policy_dir`.
+                    "key": {"type": "str", "default": ""},  # API path of a key that another action generates for it.
                     "variables": {"type": "dict", "default": {}},
                     "access": {"type": "bool", "default": False},
                 },

@@ -112,6 +112,8 @@ class Run:
         notes = [*planned.notes, *notes]
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
         notes += access.lingering_permissions(planned.declaration.all_objects(planned.live.accessors), plan)
+        unread = {step.ident for step in plan.steps if step.action == plans.COMPARE}
+        notes += [f"{ident} is generated{', unless it exists' if ident in unread else ''}." for ident in plan.new_keys]
         notes += backups.warnings(plan)
         if self.options.isolated:
             skipped = (ident.name for ident, reason in plan.unwritten.items() if reason.why is Why.ISOLATED)

@@ -127,6 +127,14 @@ def write_without_secret(plan: Plan, incomplete: Collection[Ident]) -> str:
     return written and f"To change {written}, its secret is needed. Apply this with --ask-vault-pass."
 
 
+def key_after_restore(key: object) -> str:
+    """Return the message about a key that a run does not generate, because the cluster was restored."""
+    return (
+        f"{key} is not in the restored backup, and was not generated. A new key cannot replace one that was in use. If no "
+        "newer backup has it, add -e generate_keys=true. See docs/runbooks/restore-cluster.md."
+    )
+
+
 def untested_login(critical: Collection[Ident]) -> str:
     """Return the error message for a run without an access token, if it changes these objects of the operators' login."""
     changed = ", ".join(map(str, sorted(critical)))

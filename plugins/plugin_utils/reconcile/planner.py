@@ -33,6 +33,7 @@ class Options:
         test_login: test a change of the operators' login on a copy first. A temporary server does not need that.
         backup_first: if the plan destroys secrets, change nothing, so that the caller can take a backup and run again.
         keep_secrets: that backup has failed, so destroy no secret.
+        after_restore: the data may lack a key that was in use, so generate none.
     """
 
     access_only: bool
@@ -41,6 +42,7 @@ class Options:
     test_login: bool = True
     backup_first: bool = False
     keep_secrets: bool = False
+    after_restore: bool = False
 
 
 @dataclass(frozen=True)
@@ -119,6 +121,7 @@ def make(server: Server, given: Declaration, options: Options, *, has_jwt: bool,
         plan = plan.without(dict.fromkeys(backups.endangered(plan), Reason(Why.NO_BACKUP)))
     plan = waiting.only_revocations(plan, live)
     plan = plan.without({} if partial else _in_a_later_run(left_out, plan))
+    plan = plan.without(_of_new_keys(plan, contents.places) if options.after_restore else {})
     guards.refuse_unknown_fields(server, plan, live)
     critical = _login_changes(given, plan, options)
     reasons = [guards.write_without_secret(plan, given.incomplete), "" if has_jwt else guards.untested_login(critical)]
@@ -178,6 +181,16 @@ def _in_a_later_run(left_out: Mapping[Ident, Place], plan: Plan) -> dict[Ident, 
         ident: Reason(Why.WAITS) if plan.waits else Reason(Why.SKIPPED, about(ident, f"{place.mount} {advice}"))
         for ident, place in left_out.items()
     }
+
+
+def _of_new_keys(plan: Plan, places: Mapping[Ident, Place]) -> dict[Ident, Reason]:
+    """Return the reasons not to generate keys after a restore, and not to write the other objects of their mounts."""
+    reasons = {ident: Reason(Why.SKIPPED, guards.key_after_restore(ident)) for ident in plan.new_keys}
+    mounts = {places[ident].mount: ident for ident in reasons}
+    for step in plan.steps:
+        if step.ident in places and (key := mounts.get(places[step.ident].mount)):
+            reasons.setdefault(step.ident, Reason(Why.SKIPPED, f"{step.ident} waits for {key}."))
+    return reasons
 
 
 def _validate(server: Server, plan: Plan, live: Live, in_conflict: Mapping[Ident, Reason]) -> None:

@@ -24,12 +24,13 @@ Json = dict[str, Any]
 
 @dataclass(frozen=True)
 class Policy:
-    """A policy of a team, and the members who have it."""
+    """A policy of a team, and the members who have it. `key` is the path of the key that it is for."""
 
     name: str
     file: str
     variables: Mapping[str, str] = field(default_factory=dict)
     holders: Names = ()
+    key: str = ""
 
     @property
     def needs_approval(self) -> bool:
@@ -101,11 +102,14 @@ def _team_policies(team: Team) -> Iterator[Policy]:
             yield Policy(f"{name}.read", "team-read.hcl", variables, folder.read)
             yield Policy(f"{name}.write", "team-write.hcl", variables, folder.write)
     for key in team.signing_keys:
+        variables, path = own | {"key": key.name}, f"{KEYS}/keys/{team.name}.{key.name}"
         for permission in ("sign", "certify"):
-            yield Policy(f"{prefix}.{key.name}.{permission}", f"team-{permission}.hcl", own | {"key": key.name}, key.use)
+            yield Policy(f"{prefix}.{key.name}.{permission}", f"team-{permission}.hcl", variables, key.use, path)
     for key in team.backup_keys:
         variables = {"key": f"{team.name}.{key.name}"} | approval(key.approve)
-        yield Policy(f"{prefix}.{key.name}.decrypt", "team-decrypt.hcl", variables, key.use)
+        yield Policy(
+            f"{prefix}.{key.name}.decrypt", "team-decrypt.hcl", variables, key.use, f"{KEYS}/keys/{variables['key']}"
+        )
     for host in team.hosts:
         yield Policy(host_role(host), "team-host.hcl", own | {"host": host})
 
@@ -148,7 +152,9 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
                 "settings": {key: value for key, value in service["auth"].items() if key != "default_role"},
             }
         ],
-        "policies": [{"name": each.name, "file": each.file, "variables": dict(each.variables)} for each in texts],
+        "policies": [
+            {"name": each.name, "file": each.file, "variables": dict(each.variables), "key": each.key} for each in texts
+        ],
         "roles": [
             *(_member_role(name, subject, service) for name, subject in subjects.items()),
             *(_service_role(host_role(host), addresses) for team in teams for host, addresses in team.hosts.items()),

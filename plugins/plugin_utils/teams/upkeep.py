@@ -17,13 +17,14 @@ def policy_texts(server: Server) -> dict[str, str]:
     return {name: str(each.get("policy") or "") for name, each in response["data"]["key_info"].items()}
 
 
-def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup) -> list[str]:
+def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup, *, dry_run: bool) -> list[str]:
     """Create the declared keys that do not exist, and return their names. No key is ever deleted.
 
     Args:
         server: the API, with the login of a configurator.
         teams: the declared teams.
         backup: is recorded as owed before a key is created.
+        dry_run: only return the names.
 
     Raises:
         ReconcileError: a key has another type, or can be exported.
@@ -34,21 +35,22 @@ def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup) -> l
     login = {"role_id": (server.read(f"{role}/role-id") or {})["role_id"]}
     login["secret_id"] = server.write(f"{role}/secret-id", {})["data"]["secret_id"]
     token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
-    created = []
+    missing = []
     for name, kind in wanted.items():
         path = f"{objects.KEYS}/keys/{name}"
         key = (server.request("GET", path, token=token, missing_ok=True) or {}).get("data")
         if not key:
-            backup.record(server)
-            server.request("POST", path, {"type": kind}, token=token)
-            created.append(name)
+            missing.append(name)
+            if not dry_run:
+                backup.record(server)
+                server.request("POST", path, {"type": kind}, token=token)
         elif key["type"] != kind:
             raise ReconcileError(f"The key {name} exists with the type {key['type']}, not {kind}. Declare another name.")
         elif key["exportable"] or key["allow_plaintext_backup"] or key.get("imported_key"):
             raise ReconcileError(
                 f"The key {name} can be exported or was imported, so a copy may exist. Declare a new key in its place."
             )
-    return created
+    return missing
 
 
 def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:

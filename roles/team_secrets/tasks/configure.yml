@@ -4,9 +4,17 @@
     login_role: configurator
     bundle: "{{ __vault_config_copy_bundle | default(omit) }}"  # in the rehearsal of a migration
     only_revoke: "{{ vault_config_outcome.waits | default(false) }}"
+    after_restore: "{{ __vault_config_after_restore | default(false) }}"
     teams: "{{ team_secrets_teams }}"
   run_once: true
   register: __team_secrets_configured
+
+- name: Fail at the end of the run if a key was not generated
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: fail-later
+  vars:
+    __reachability_problems: "{{ __team_secrets_configured.problems }}"
 
 - name: Show new keys and former members
   egi.secrets.show:

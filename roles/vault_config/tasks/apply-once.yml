@@ -5,6 +5,7 @@
     prefer_access_token: "{{ __vault_config_prefer_access_token | default(false) }}"
     backup_first: "{{ __vault_config_backup_first }}"
     keep_secrets: "{{ __vault_config_backup_failed | default(false) }}"
+    after_restore: "{{ __vault_config_after_restore }}"
     declared: "{{ __vault_config_declared }}"
     policy_dir: "{{ vault_config_policy_dir }}"
     remove: "{{ vault_config_remove }}"

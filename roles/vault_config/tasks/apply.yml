@@ -1,4 +1,15 @@
 # Applies the configuration, or plans it in check mode. Sets vault_config_outcome.
+- name: Look for the mark that a restore leaves on the nodes
+  ansible.builtin.stat:
+    path: "{{ __vault_config_profile.paths.config_dir }}/after-restore"
+    get_checksum: false
+  vars: { ansible_ssh_retries: 0 }
+  become: true
+  register: __vault_config_restore_mark
+  ignore_unreachable: true
+  ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
+  when: __vault_config_login_role | default('configurator') == 'configurator' and __backup_recipients | default({}) is reachable
+
 - name: Apply the configuration, unless that would destroy secrets
   ansible.builtin.import_tasks: apply-once.yml
   vars:

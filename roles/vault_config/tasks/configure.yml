@@ -61,3 +61,6 @@
     name: team_secrets
     tasks_from: configure
   when: __vault_config_has_teams and vault_config_outcome is not skipped
+
+- name: Allow new keys again after a restore
+  ansible.builtin.import_tasks: end-restore.yml

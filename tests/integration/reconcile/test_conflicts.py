@@ -276,6 +276,17 @@ def test_nothing_is_created_beside_a_key_whose_conflict_only_the_run_can_see(ser
     assert root.names(f"{at}/keys") == ["a"]
 
 
+def test_after_a_restore_only_a_new_key_and_the_objects_of_its_mount_wait(service, root, at):
+    mounts = [{"path": at, "type": "ssh", "objects": {"config/ca": {"key_type": "ed25519"}, "roles/admins": ADMINS}}]
+
+    result = service.run(with_more(service, {"user": "a"}, mounts=mounts), after_restore=True).succeeded()
+
+    assert result["problems"] == [Mentions(f"key:{at}/config/ca", "generate_keys"), Mentions(f"object:{at}/roles/admins")]
+    assert (root.names(f"{at}/issuers"), root.names(f"{at}/roles"), result["lacks_keys"]) == ([], [], True)
+    assert root.read("sys/policies/acl/user")
+    assert f"key:{at}/config/ca is generated." in service.run(with_more(service, mounts=mounts)).succeeded()["notes"]
+
+
 def test_a_mount_of_another_type_keeps_its_roles_and_the_record_of_its_lost_key(service, root, at):
     objects = {"config/ca": {"key_type": "ed25519"}, "roles/admins": ADMINS}
     mounts = [{"path": at, "type": "ssh", "objects": objects}]

@@ -5,6 +5,7 @@ import sys
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.products import product_profile
 from testkit.local.checkouts import Repository
 from testkit.local.configured import OPERATOR
 from testkit.local.personas import running
@@ -118,6 +119,43 @@ def test_the_backup_is_taken_although_the_step_for_teams_fails(tmp_path, people,
 
         assert play(code or 2) == Mentions("can be exported", "new.backup has this change")
         assert ((host / "snapshot").exists(), root.read("operations/data/ledger/backup-owed")) == (True, None)
+
+
+@pytest.mark.parametrize(("playbook", "code"), [("deploy.config", 4), ("operate.apply_config", 0)])
+def test_after_a_restore_keys_are_generated_only_with_the_option(tmp_path, people, playbook, code):
+    with running(tmp_path) as service:
+        repository, host, play = prepare(tmp_path, people, service, playbook)
+        root, mark, profile = service.server.client(), host / "after-restore", product_profile("openbao")
+        profile["paths"] = {**profile["paths"], "config_dir": str(host)}
+        (tmp_path / "profile.json").write_text(json.dumps({"__vault_config_profile": profile, "new_backup": False}))
+        options = f"-e @{tmp_path}/profile.json"
+        mark.touch()
+        repository.set(**MOUNT, **TEAM, vault_config_roles=[role("approle", "new")])
+
+        output = play(code or 2, options)
+
+        assert output == Mentions(
+            "key:transit/keys/app is not in", "key:team_keys/keys/infra.backups is not", "generate_keys"
+        )
+        assert (root.names("transit/keys"), root.names("team_keys/keys"), mark.exists()) == ([], [], True)
+        assert root.read("auth/approle/role/new")
+
+        output = play(code, f"{options} -e generate_keys=true")
+
+        assert output == Mentions("key:transit/keys/app is generated", "The key infra.backups was created")
+        assert (root.names("transit/keys"), root.names("team_keys/keys"), mark.exists()) == (
+            ["app"],
+            ["infra.backups"],
+            False,
+        )
+
+
+def test_a_plan_names_each_key_that_the_run_generates(tmp_path, people):
+    with running(tmp_path) as service:
+        repository, _, play = prepare(tmp_path, people, service, "operate.apply_config")
+        repository.set(**MOUNT, **TEAM)
+
+        assert play(0, "--check") == Mentions("key:transit/keys/app is generated", "key:team_keys/keys/infra.backups is gen")
 
 
 def test_only_a_run_that_destroys_secrets_reads_twice_and_takes_a_backup_first(tmp_path, people):

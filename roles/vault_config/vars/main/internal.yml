@@ -10,6 +10,11 @@ __vault_config_members: "{{ ansible_play_hosts | map('extract', hostvars, 'vault
 __vault_config_seen_available: "{{ __vault_config_members | egi.secrets.serves_requests(groups['vault'] | length) }}"
 __vault_config_available: "{{ __vault_config_seen_available or __vault_config_asked.active | default('') | length > 0 }}"
 
+# After a restore, a declared key that the server lacks may have been in use. A node that has joined later has no mark.
+__vault_config_after_restore: >-
+  {{ not generate_keys | default(false) | egi.secrets.boolean
+     and ansible_play_hosts | map('extract', hostvars) | map(attribute='__vault_config_restore_mark.stat.exists', default=false) is any }}
+
 # Why nothing was configured.
 __vault_config_not_ready: >-
   {{ __vault_config_no_issuer if not vault_config_issuer else (__vault_config_sealed if not __vault_config_available else '') }}
