@@ -98,7 +98,9 @@ class ActionModule(Operation):
         stop = decision.message if decision.stop and options["state"] != "read" else ""
         if stop := stop or (uncommitted if self.records and self.logs_in else ""):
             return result | {"failed": True, "msg": f"{stop} This run stops before it applies your checkout."}
-        for message in filter(None, [decision.message, uncommitted, self._not_compared(), self.admission]):
+        why = self.facts["compared"] and self.facts["removals_unknown"]
+        unknown = why and f"{operator_record.NOT_READ} {why}"
+        for message in filter(None, [unknown, decision.message, uncommitted, self._not_compared(), self.admission]):
             self.warn(message)  # Ansible prints a warning only once, although each part of site.yml runs this task
         return result
 

@@ -17,6 +17,7 @@ from . import lock
 PATH = "operations/data/lock/operators"
 FORMAT = 1
 OPTION = "returning_operator"
+NOT_READ = "The record of removed operators was not read."
 NOT_RECORDED = "The removal of an operator or a PGP key was not recorded, so an old inventory could undo it."
 DAMAGED = (
     f"This release cannot read {PATH}. Install the release of the collection that the other operators use. If the record "
@@ -107,7 +108,7 @@ def without_record(why: str, left_out: Collection[str], *, removes: bool) -> lis
         f"when the record can be read. If they really are new or return, add -e {OPTION}={names}."
     )
     problems = [*([not_added] if names else []), *([NOT_RECORDED] if removes else [])]
-    return problems and [f"The record of removed operators was not read. {why}", *problems]
+    return problems and [f"{NOT_READ} {why}", *problems]
 
 
 def updated(

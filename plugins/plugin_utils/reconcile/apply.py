@@ -8,7 +8,7 @@ from ...module_utils.common.polling import retry
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError
 from ..api.server import Server
 from ..api.transport import Secret
-from . import access, backups, budgets, guards, mounts, operator_tokens, owed, planner, report
+from . import access, backups, budgets, guards, mounts, operator_tokens, owed, planner, report, waiting
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
@@ -131,22 +131,25 @@ class Run:
         for step in first:  # the ledger cannot be written until its mount exists
             mounts.enable(self.server, mount, step.after)
             self._wait_for_versions(mount.name)
-        steps = [step for step in plan.steps if step not in first]
         stored = self._prepare(planned)
 
         writer = Writer(self.server, live, planned.critical)
-        writer.write((step for step in steps if step.ident not in plan.upgraded), MOUNTED)
-        mounted = lives.read(self.server, [], ()) if any(step.ident.kind in MOUNTED for step in steps) else live
-        if any(step.ident.kind == "auth" for step in steps):
+        later = plan.upgraded
+        writer.write((step for step in plan.steps if step not in first and step.ident not in later), MOUNTED)
+        writer.done |= {step.ident for step in first}
+        mounted = lives.read(self.server, [], ()) if writer.done else live
+        if any(step.ident.kind == "auth" for step in plan.steps):
             live.accessors = mounted.accessors
-            steps = _with_accessors(steps, planned.declaration.all_objects(live.accessors))
+            plan = _with_accessors(plan, planned.declaration.all_objects(live.accessors))
             guards.refuse_unknown_fields(self.server, plan, mounted)
-        writer.convert(steps, plan.upgraded)
-        writer.apply(steps, self.declaration.vo_folder, lambda: self._write_contents(planned, writer, mounted))
+        writer.convert(plan.steps, later)
+        if not writer.done.issuperset(later):
+            plan = waiting.only_revocations(plan, live, Why.POSTPONED, writer.done)
+        writer.apply(plan.steps, self.declaration.vo_folder, lambda: self._write_contents(planned, plan, writer, mounted))
 
         applied = plan.without(writer.unwritten)
         applied = replace(applied, unwritten={**applied.unwritten, **writer.unwritten})  # a waiting role can be refused too
-        written = [step for step in steps if step.ident in writer.done]
+        written = [step for step in plan.steps if step.ident in writer.done]
         has_contents = any(step.ident.kind in INNER for step in written)
         again = planned.contents.compare(self.server, mounted) if has_contents else planned.found
         managed = plans.with_names(planned.managed, [ident for ident in plan.new_keys if ident in writer.done])
@@ -156,7 +159,7 @@ class Run:
             self.server, stored, plans.without_removed(managed, applied), _hashes(whole, stored.hashes), fingerprints
         )
         if writer.failed:
-            raise ReconcileError("\n".join(report.problems(applied)))
+            raise ReconcileError("\n".join([*report.problems(applied), *planned.problems]))
         unchanged = self._read_back([step.declared for step in written if step.declared and step.ident.kind not in INNER])
         updates = (step for step in again.plan.steps if step.action == "update" and step.ident in writer.done)
         unchanged |= {step.ident: sorted(step.after) for step in updates if step.ident not in plan.unwritten}
@@ -193,9 +196,9 @@ class Run:
             owed.record(self.server, owed.REVOCATION)
         return stored
 
-    def _write_contents(self, planned: Planned, writer: Writer, mounted: Live) -> None:
+    def _write_contents(self, planned: Planned, plan: Plan, writer: Writer, mounted: Live) -> None:
         """Apply the changes inside mounts and auth methods. Those of a new mount are compared only now."""
-        contents, steps = planned.contents, [step for step in planned.plan.steps if step.ident.kind in INNER]
+        contents, steps = planned.contents, [step for step in plan.steps if step.ident.kind in INNER]
         if not steps:
             return
         created = mounted.mounted.keys() - planned.live.present
@@ -204,7 +207,8 @@ class Run:
             if new:
                 found = contents.compare(self.server, mounted)
                 invalid = {ident: Reason(Why.REFUSED, f"{ident}: {' '.join(each)}") for ident, each in found.invalid.items()}
-                reasons = {**found.plan.unwritten, **found.unreadable(), **invalid}
+                skipped = found.plan.without(found.unreadable()).unwritten
+                reasons = {ident: Reason(Why.SKIPPED, reason.message) for ident, reason in skipped.items()} | invalid
                 writer.unwritten |= {ident: reasons[ident] for ident in new & reasons.keys()}
                 writer.done |= new - reasons.keys() - {step.ident for step in found.plan.steps}  # as declared by default
                 steps = [
@@ -245,10 +249,10 @@ class Run:
         )
 
 
-def _with_accessors(steps: Iterable[Step], declared: Iterable[DeclaredObject]) -> list[Step]:
-    """Return the steps with the accessors of new auth methods in the policies."""
+def _with_accessors(plan: Plan, declared: Iterable[DeclaredObject]) -> Plan:
+    """Return the plan with the accessors of new auth methods in the policies."""
     policies = {each.ident: each for each in declared if each.ident.kind == "policy"}
-    return [replace(step, declared=policies.get(step.ident, step.declared)) for step in steps]
+    return replace(plan, steps=[replace(step, declared=policies.get(step.ident, step.declared)) for step in plan.steps])
 
 
 def _hashes(done: Iterable[Step], stored: Mapping[str, str]) -> dict[str, str]:

@@ -19,7 +19,7 @@ _NO_ADDRESS = "0.0.0.0/32"
 # Lists of which a login must match one entry. If one of the first kind is empty, it admits everybody.
 _OPTIONAL = (*(name for name in certificates.LIMITS if name != "required_extensions"), "bound_subject", *_ADDRESSES)
 _REQUIRED = ("bound_audiences", "bound_service_account_names", "bound_service_account_namespaces")
-FIELDS = frozenset((*_OPTIONAL, *_REQUIRED, "bound_claims", "certificate"))  # those that say who can log in
+FIELDS = frozenset((*_OPTIONAL, "bound_claims", "certificate"))  # whoever a change of these removes is removed at once
 
 Json = Mapping[str, Any]
 
@@ -32,7 +32,8 @@ def narrowed(step: Step, live: Json) -> Step | None:
     if not step.declared:
         return None
     new = {OLDER_NAMES.get(name, name): value for name, value in step.after.items()}
-    limits = {name: _common(name, live[name], new[name]) for name in new.keys() & live.keys() & FIELDS - {"bound_claims"}}
+    changed = new.keys() & live.keys() & {*_OPTIONAL, *_REQUIRED, "certificate"}
+    limits = {name: _common(name, live[name], new[name]) for name in changed}
     if "bound_claims" in live and {"bound_claims", "bound_claims_type"} & new.keys():
         limits |= _common_claims(live, {**live, **new})
     if None in limits.values():
@@ -49,7 +50,7 @@ def narrowed(step: Step, live: Json) -> Step | None:
 def _common(name: str, old: Any, new: Any) -> Any:  # noqa: ANN401
     """Return the value of a field that admits whom both values admit, or None if that is nobody."""
     if not (old and new):
-        return (old or new) if name in _OPTIONAL else old
+        return old or (new if name in _OPTIONAL else [])
     if name in _ADDRESSES:  # deleting an AppRole would also delete its role ID and its secret IDs
         return _overlap(listed(old), listed(new), _is_in_network) or [_NO_ADDRESS]
     if name == "certificate":

@@ -119,7 +119,7 @@ def make(server: Server, given: Declaration, options: Options, *, has_jwt: bool,
 
     if options.keep_secrets:
         plan = plan.without(dict.fromkeys(backups.endangered(plan), Reason(Why.NO_BACKUP)))
-    plan = waiting.only_revocations(plan, live)
+    plan = waiting.only_revocations(plan, live) if plan.waits else plan
     plan = plan.without({} if partial else _in_a_later_run(left_out, plan))
     plan = plan.without(_of_new_keys(plan, contents.places) if options.after_restore else {})
     guards.refuse_unknown_fields(server, plan, live)

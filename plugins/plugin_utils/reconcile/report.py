@@ -1,15 +1,16 @@
 """Describes a plan for the operator: its steps, its diff, and the objects that are kept or not written."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 import yaml
 
 from . import narrowing
 from .backups import can_remove_a_right
+from .objects import LOGINS, Ident
 from .plan import Plan, Step, Why
 
-_MAX_LISTED = 10  # refused and postponed changes in a message
+_MAX_LISTED = 10  # objects in a message. Changes that leave a right are all listed
 _CONTENT = {
     "mount": "may contain data",
     "auth": "its tokens stay valid until they expire",
@@ -42,22 +43,28 @@ def kept_objects(plan: Plan) -> list[str]:
 def problems(plan: Plan) -> list[str]:
     """Return the messages about the unwritten objects: each cause with its remedy, and then what waits because of it."""
     found = _messages(plan, Why.CONFLICT)
-    if waiting := {ident for ident, reason in plan.unwritten.items() if reason.why in (Why.WAITS, Why.NO_BACKUP)}:
+    waiting = {ident for ident, reason in plan.unwritten.items() if reason.why in (Why.WAITS, Why.NO_BACKUP)}
+    rights = [step for step in plan.withheld if plan.waits and _leaves_a_right(step, waiting)]
+    if waiting or rights:
         cause = "the conflict is resolved" if found else "there is a backup"
-        rights = [step for step in plan.withheld if step.ident in waiting and _leaves_a_right(step)]
         found.append(f"Until {cause}, a run only removes operators, roles, and the users or clients of roles.")
+        if emptied := sorted(plan.removed & plan.unwritten.keys()):
+            found.append(f"These roles have lost all their users, and are deleted until then: {_names(emptied)}.")
         if rights:
             found.append(
                 f"These changes wait, so any right that they remove is still in effect: {_listed(rights)}. If that is "
                 "urgent, run egi.secrets.operate.block_user: docs/runbooks/block-user.md."
             )
         if others := sorted(waiting - {step.ident for step in rights}):
-            found.append(f"The changes of these objects wait: {', '.join(map(str, others))}.")
+            found.append(f"The changes of these objects wait: {_names(others)}.")
     if refused := _messages(plan, Why.REFUSED):
         left = [step for step in plan.withheld if plan.unwritten[step.ident].why is Why.POSTPONED]
         found += [f"The server refused {len(refused)} of the changes:", *refused[:_MAX_LISTED]]
         found += [f"Postponed because of that ({len(left)}): {_listed(left[:_MAX_LISTED])}."] if left else []
-        found.append("The other changes were applied, and no secret was deleted. Correct the inventory, and run this again.")
+        found.append(
+            "Changes that are not named here were applied, and no secret was deleted. "
+            "Correct the inventory, and run this again."
+        )
     return found + _messages(plan, Why.SKIPPED)
 
 
@@ -65,9 +72,16 @@ def _messages(plan: Plan, why: Why) -> list[str]:
     return [reason.message for _, reason in sorted(plan.unwritten.items()) if reason.why is why and reason.message]
 
 
-def _leaves_a_right(step: Step) -> bool:
-    """A role has lost its users although it waits, so only its other fields count."""
-    return can_remove_a_right(step) and not (step.after and step.after.keys() <= narrowing.FIELDS)
+def _leaves_a_right(step: Step, waiting: Collection[Ident]) -> bool:
+    """A role loses its users although it waits or is in conflict, so only its other fields count."""
+    fixed = {name for name, field in (step.declared.fields if step.declared else {}).items() if field.fixed}
+    is_harmless = step.after and step.after.keys() <= narrowing.FIELDS | fixed
+    return (step.ident in waiting or step.ident.kind in LOGINS) and can_remove_a_right(step) and not is_harmless
+
+
+def _names(idents: Sequence[Ident]) -> str:
+    more = len(idents[_MAX_LISTED:])
+    return ", ".join(map(str, idents[:_MAX_LISTED])) + (f" and {more} more" if more else "")
 
 
 def _listed(steps: list[Step]) -> str:

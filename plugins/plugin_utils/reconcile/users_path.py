@@ -15,7 +15,7 @@ from ..api.server import Server
 from . import budgets, ledger
 from .declare import Declaration
 from .engines.expected import pki_mounts
-from .objects import MOUNTED, Ident, api_path
+from .objects import Ident, api_path
 from .postponed import NEW, USERS_LOGINS, USERS_POLICIES
 
 
@@ -70,11 +70,15 @@ def record(
 
 
 def stop_expecting(server: Server, removed: Collection[Ident]) -> None:
-    """Call this before mounts or auth methods are removed on purpose, so that an interrupted run raises no alarm."""
-    if not (any(each.kind in MOUNTED for each in removed) and (expected := _stored(server))):
+    """Call this if mounts, auth methods or roles are removed on purpose, so that an unfinished run raises no alarm."""
+    if not (removed and (expected := _stored(server))):
         return
     expected["mounts"] = {path: each for path, each in expected["mounts"].items() if Ident("mount", path) not in removed}
-    expected["logins"] = [login for login in expected["logins"] if Ident("auth", login["path"]) not in removed]
+    expected["logins"] = [
+        login
+        for login in expected["logins"]
+        if Ident("auth", login["path"]) not in removed and Ident("role", f"{login['path']}/{login['role']}") not in removed
+    ]
     server.write(EXPECTED, packed(expected))
 
 

@@ -58,7 +58,7 @@ class Writer:
         self.unwritten = {step.ident: Reason(Why.POSTPONED) for step in steps} | self.unwritten
 
     def convert(self, steps: Sequence[Step], mounts: Collection[Ident]) -> None:
-        """Convert mounts to KV version 2. Their policies keep an interim text until `apply`, or if the conversion fails."""
+        """Convert mounts to KV version 2. Their policies have an interim text until `apply` writes them."""
         interim = list(conversion.interim_policies(steps, mounts))
         conversions = [step for step in steps if step.ident in mounts]
         self.write(interim, ["policy"])
@@ -66,8 +66,6 @@ class Writer:
         if any(step.ident in self.unwritten for step in interim):
             self.postpone(conversions)
         self.write(conversions, ["mount"])
-        if not self.done.issuperset(mounts):
-            self.postpone(interim)
 
     def apply(self, steps: Sequence[Step], vo_folder: str, contents: Callable[[], None]) -> None:
         """Apply all steps except the writes of mounts and auth methods, which must be done before.

@@ -9,13 +9,17 @@
   ignore_unreachable: true
   ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
 
-- name: Fail at the end of the run if the key file of an operator is missing
+- name: Fail at the end of the run if a key file is missing, or a removal was not recorded
   ansible.builtin.include_role:
     name: reachability
     tasks_from: fail-later
   vars:
-    __reachability_problems: "{{ vault_config_applied_inventory.problems }}"  # noqa: var-naming[no-role-prefix] - for that role
-  when: vault_config_applied_inventory.problems | length > 0
+    __backup_unrecorded: >-
+      The removal of a PGP key was not recorded, so an old inventory could undo it. {{ vault_config_applied_inventory.removals_unknown }}
+    __reachability_problems: >-  # noqa: var-naming[no-role-prefix] - for that role
+      {{ vault_config_applied_inventory.problems
+         + ([__backup_unrecorded] if vault_config_applied_inventory.removals_unknown and __backup_recipients is changed else []) }}
+  when: __reachability_problems | length > 0
 
 - name: Report the nodes that may still encrypt backups to a removed key
   when: vault_config_applied_inventory.outdated_hosts | length > 0 and not __backup_deployed_later | default(false)

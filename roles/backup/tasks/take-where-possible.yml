@@ -14,7 +14,7 @@
   ansible.builtin.set_fact:
     backup_status: {}  # take.yml reads it from every host of the play
     __backup_verdict: null  # take.yml sets it, if it runs
-    __backup_sender: "{{ ansible_play_hosts | select('in', groups['vault']) | map('extract', hostvars) | egi.secrets.backup_sender }}"
+    __backup_sender: "{{ __backup_running | select('in', groups['vault']) | map('extract', hostvars) | egi.secrets.backup_sender }}"
   run_once: true
 
 - name: Take a backup now

@@ -37,7 +37,7 @@
 
 - name: Show why changes wait, because a later step can fail without them
   egi.secrets.show:
-    msg: "{{ vault_config_outcome.problems }}"
+    msg: "{{ __reachability_recorded }}"
   run_once: true
   when: vault_config_outcome.waits | default(false)
 

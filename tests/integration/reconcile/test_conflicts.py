@@ -147,11 +147,12 @@ def claims(**values):
 @pytest.mark.parametrize(
     "case",
     [
-        ("jwt", CLAIMS, claims(a=["1", "2"], b=7), claims(a=["2", "3"], c="x"), claims(a=["2"], b=7, c=["x"])),
+        ("jwt", CLAIMS, claims(a=["1", "2"], b=7), claims(a=["2", "3"], c="x"), claims(a=["2"], b=7, c="x")),
         ("jwt", DEVICE | GLOB, claims(sub="*@egi.eu"), claims(sub=["a@egi.eu", "b@x"]), claims(sub=["a@egi.eu"])),
         ("jwt", CLAIMS, claims(sub=["a1", "b1"]), claims(sub="a*") | GLOB, claims(sub=["a1"])),
         ("jwt", CLAIMS, claims(a="1"), claims(a=["1", "2"]), {}),
         ("jwt", JOB, {"bound_audiences": ["a", "b"]}, {"bound_audiences": ["b", "c"]}, {"bound_audiences": ["b"]}),
+        ("jwt", DEVICE, {}, {"bound_audiences": ["a"]}, {}),
         ("jwt", CLAIMS, {"bound_subject": "a"}, {"bound_subject": "b"}, None),
         ("jwt", CLAIMS, claims(a="1"), claims(a=1), None),
         *(
@@ -177,6 +178,7 @@ def test_a_role_loses_users_gains_nobody_and_is_otherwise_unchanged(service, roo
     assert root.read(f"auth/{auth}/role/{at}") == (None if expected is None else stored | expected)
     assert (second["changed"], "was written" in str(first["problems"])) == (False, False)
     assert f"role:{auth}/{at}" in waiting(first["problems"])[0]
+    assert ("are deleted until then" in str(first["problems"])) == (expected is None)
 
 
 def test_a_certificate_login_loses_a_name_and_gains_none(service, root, at):
@@ -332,7 +334,9 @@ def test_a_fixed_field_is_a_conflict(service, root, at):
     problems = remove_carol(service, with_more(service, roles=[role("approle", at), role("approle", "new")]))
 
     assert problems[0] == Mentions(f"role:approle/{at}", "local_secret_ids is True")
-    assert (waiting(problems)[1], root.read("auth/approle/role/new")) == ({"role:approle/new"}, None)
+    assert (waiting(problems), root.read("auth/approle/role/new")) == ((set(), {"role:approle/new"}), None)
+    shorter = remove_carol(service, with_more(service, roles=[role("approle", at, token_ttl="1m")]))
+    assert waiting(shorter) == ({f"role:approle/{at}"}, set())
 
 
 def test_a_mount_and_a_rate_limit_wait_for_a_path_that_somebody_else_has_taken(service, root, at):

@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
+from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import write
 from testkit.local.configured import Configured, declared
 from testkit.local.reconcile.declarations import JOB, role
 from testkit.local.servers import Cluster
@@ -142,6 +143,30 @@ def test_a_denied_secret_stays_closed_while_its_conversion_waits(service):
         service.log_in("app", "job").read("apps/admin")
 
 
+def test_a_role_does_not_switch_its_policy_if_the_conversion_is_refused(service):
+    rules = 'path "apps/*" { capabilities = ["read"] }\npath "${path}" { capabilities = ["deny"] }\n'
+    (service.policy_dir / "own.hcl").write_text(rules)
+    before, after = (
+        with_more(
+            service,
+            paths,
+            mounts=[{"path": "apps", "type": kind}],
+            roles=[role("jwt", "app", **JOB, token_policies=[next(iter(paths))], bound_claims={"a": users})],
+        )
+        for kind, paths, users in (
+            ("kv", {"old": "apps/admin", "new": "apps/data/admin"}, ["1", "2"]),
+            ("kv-v2", {"new": "apps/data/admin"}, ["1"]),
+        )
+    )
+    service.run(before).succeeded()
+
+    with mock.patch.object(write, "tune", side_effect=RefusedError("one", 400, [], "Refused.")):
+        assert service.run(after).refused() == Mentions("mount:apps: Refused", "update role:jwt/app")
+
+    found = service.client().read("auth/jwt/role/app")
+    assert (found["token_policies"], found["bound_claims"]) == (["old"], {"a": ["1"]})
+
+
 def readable(client, mount):
     """Return the secrets that a token can read with either version, once the mount answers."""
 
@@ -160,7 +185,7 @@ def test_a_denied_secret_stays_closed_wherever_a_conversion_stops(service, fault
     rules = {"${mount}/*": {"capabilities": ["read"]}, "${mount}/${denied}": {"capabilities": ["deny"]}}
     hcl = "".join(f'path "{path}" {{ capabilities = {json.dumps(each["capabilities"])} }}\n' for path, each in rules.items())
     (service.policy_dir / "app").write_text(hcl if form == "hcl" else json.dumps({"path": rules}))
-    write, root = Server.write, service.client()
+    real, root = Server.write, service.client()
 
     def declaration(mount, kind, policy, denied):
         roles = [role("jwt", "app", **JOB, token_policies=[policy])]
@@ -179,7 +204,7 @@ def test_a_denied_secret_stays_closed_wherever_a_conversion_stops(service, fault
             writes += [] if path.startswith("operations/") else [path]
             if writes[last:] == [path]:
                 raise fault
-            return write(server, path, body)
+            return real(server, path, body)
 
         with mock.patch.object(Server, "write", failing), suppress(SystemExit):
             service.run(wanted)

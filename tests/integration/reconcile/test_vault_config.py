@@ -73,7 +73,7 @@ def test_second_run_changes_nothing(service: Configured) -> None:
     second = service.run(jwt=service.operator_token).succeeded()
     assert second["plan"] == [], second["diff"]
     assert not second["changed"]
-    assert second["foreign"] == []
+    assert (second["foreign"], second["kept"]) == ([], [])
     assert second["acted_as"] == "role configurator"
 
 

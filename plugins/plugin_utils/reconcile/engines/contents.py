@@ -219,7 +219,7 @@ class Contents:
         # Settings exist as soon as their mount does, so they do not count as adopted.
         adopted = [each for each in plan.adopted if each.kind == "key" or self.places[each].form.folder]
         reasons = {ident: Reason(Why.CONFLICT, f"{ident}: {' '.join(each)}") for ident, each in found.conflicts.items()}
-        found.plan = replace(plan, steps=steps, adopted=adopted).without(reasons)
+        found.plan = replace(plan, steps=steps, adopted=adopted, kept=[]).without(reasons)
         return found
 
     def _check_needs(self, server: Server, item: DeclaredObject, found: Comparison, *, exists: bool) -> None:

@@ -34,7 +34,10 @@ def missing_issuer(server: Server | None, place: Place, role: Json, declared: De
         return
     issuers = keys.listed(server, f"{place.prefix}issuers") if server else {}
     if name not in {*issuers, *(each.get("issuer_name") for each in issuers.values())}:
-        yield f"issuer_ref is {name}, but the mount has no such issuer. Set it to the CA's issuer_name, or remove it."
+        yield (
+            f"issuer_ref is {name}, but the mount has no such issuer. Set it to the CA's issuer_name, or remove it. To "
+            "import that issuer, first declare the mount without this role."
+        )
 
 
 def missing_cluster(server: Server | None, place: Place, urls: Json, declared: Declared) -> Iterator[str]:
