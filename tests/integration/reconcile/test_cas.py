@@ -114,15 +114,12 @@ def test_the_advice_for_a_root_without_an_issuer_works(service, at):
 @pytest.mark.parametrize("exists", [False, True])
 def test_a_comma_does_not_split_the_subject_of_a_new_ca(service, at, exists):
     mount = pki(at, {CA: ROOT_CA | {"organization": "Example, Inc."}})
-    if exists:  # then only the second comparison of the run can see that there is no CA
+    if exists:  # then the run must take the permission to see that there is no CA
         service.converge(pki(at, {}))
-        (message,) = service.run(mount).problems
-    else:
-        with pytest.raises(DeclarationError) as error:
-            service.run(mount)
-        message = str(error.value)
+    with pytest.raises(DeclarationError) as error:
+        service.run(mount)
 
-    assert 'Write ["Example, Inc."] for one value' in message
+    assert 'Write ["Example, Inc."] for one value' in str(error.value)
     service.converge(pki(at, {CA: ROOT_CA | {"organization": ["Example, Inc."]}}))
     assert subject(service, at).rfc4514_string() == r"CN=Test CA,O=Example\, Inc."
 
