@@ -97,7 +97,7 @@ def test_a_backup_is_owed_until_a_run_has_taken_or_declined_it(tmp_path, people,
 
         (host / "settings.json").rename(host / "away")  # so that no backup can be taken
         repository.set(vault_config_roles=[role("jwt", "refused", **JOB, token_period="900h")])
-        assert play(code or 2) == Mentions("no verified backup has it yet", "The server refused 1 of the changes")
+        assert play(code or 2) == Mentions("The server refused 1 of the changes", "no verified backup has it yet")
 
         repository.set(vault_config_roles=[])
         (host / "away").rename(host / "settings.json")
