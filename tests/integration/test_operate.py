@@ -217,6 +217,7 @@ def test_a_checker_can_read_a_hold_but_not_create_one(service: Configured) -> No
     hold(service, state="released").succeeded()
 
 
+@pytest.mark.slow
 def test_leadership_is_handed_over(ceremony: Ceremony) -> None:
     ceremony.stand_up()
     options: dict[str, Any] = {
@@ -234,6 +235,7 @@ def test_leadership_is_handed_over(ceremony: Ceremony) -> None:
     assert not run_plugin("step_down", node="n1", **options).succeeded()["changed"]
 
 
+@pytest.mark.slow
 def test_a_standby_cannot_answer_the_checkers_ping_by_itself(ceremony: Ceremony) -> None:
     ceremony.stand_up()
     standby = ceremony.cluster["n2"]

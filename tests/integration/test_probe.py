@@ -174,6 +174,7 @@ def test_a_hanging_server_is_reported(server: Server) -> None:
     assert "no answer within 0.5 s" in output
 
 
+@pytest.mark.slow
 def test_a_standby_that_has_lost_the_quorum_is_critical_without_credentials(unsealed: Ceremony) -> None:
     standby = unsealed.cluster["n2"]
     wait_for(lambda: probe(standby)[0] == OK, 60, "the standby to reach the active node")

@@ -20,6 +20,7 @@ from testkit.project_files import project_files
 from testkit.server_versions import TESTED
 from testkit.waiting import wait_for
 
+pytestmark = pytest.mark.slow
 PARTS = ["dns", "tls"]  # each release needs only the second
 
 

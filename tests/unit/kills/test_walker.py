@@ -129,6 +129,7 @@ def tasks(verdict: Verdict) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.slow
 def test_a_kill_chain_interrupts_a_real_playbook_after_each_change(
     lab: ShellLab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
