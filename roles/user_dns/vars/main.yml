@@ -52,6 +52,12 @@ __user_dns_jobs:
     command: /usr/local/sbin/user-dns-status --metrics /var/lib/secrets-metrics/user-dns/status.prom
     when: minutely
 
+__user_dns_page_start: |-
+  <!doctype html>
+  <html lang="en">
+  <meta name="viewport" content="width=device-width, initial-scale=1">
+  <title>Dynamic DNS</title>
+  <body style="max-width: 54rem; margin: auto; padding: 1rem; font: 1rem/1.5 system-ui, sans-serif">
 __user_dns_locations: |
   client_max_body_size 16k;  # a certificate request
   proxy_set_header Host {{ user_dns_name }};
@@ -67,20 +73,26 @@ __user_dns_locations: |
     limit_req zone=updates burst=100 nodelay;
     proxy_pass http://unix:/run/dyndns/gunicorn.sock;
     error_page 502 504 @down;  # only nginx's own errors: those of the app pass unchanged
+    error_page 413 @too_large;
   }
   location @down {
     types {}
     default_type text/html;
     add_header X-Reason "The Dynamic DNS service does not respond. Try again later." always;
-    return 502 '<!doctype html>
-  <html lang="en">
-  <meta name="viewport" content="width=device-width, initial-scale=1">
-  <title>Dynamic DNS</title>
-  <body style="max-width: 54rem; margin: auto; padding: 1rem; font: 1rem/1.5 system-ui, sans-serif">
+    return 502 '{{ __user_dns_page_start }}
   <h1>The Dynamic DNS service does not respond</h1>
   <p>Your names still resolve, but you cannot change them at the moment.
   <p>Try again in a few minutes. If you have just sent a change, check then whether it was saved.
   <p>If this lasts, tell the operators.
+  ';
+  }
+  location @too_large {
+    types {}
+    default_type text/html;
+    add_header X-Reason "The request is too large. The limit is 16 kB." always;
+    return 413 '{{ __user_dns_page_start }}
+  <h1>The request is too large</h1>
+  <p>Nothing was changed. Go back, and shorten the text. A comment can have 255 characters.
   ';
   }
 

@@ -52,6 +52,9 @@ def test_a_page_and_a_form_say_what_is_down_and_what_to_do(authority, port, tmp_
 
         browser.wait_for_text(DOWN, "nginx")
         assert browser.text() == page
+        browser.driver.execute_script(SUBMIT.replace("<button>", f'<input name="comment" value="{"/" * 6000}"><button>'))
+        browser.click_words("Save")
+        assert browser.wait_for_text("shorten the text", "nginx") == "shorten the text"
     assert DOWN in page
     assert "Try again" in page
 

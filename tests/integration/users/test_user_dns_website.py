@@ -171,7 +171,85 @@ def test_a_form_that_registers_a_deleted_host_again_gives_another_secret(user):
     first = secret_in(tab.submit(**typed))
     user.ask(f"/nic/unregister?fqdn={user.label}-2.{DOMAIN}")
 
-    assert secret_in(tab.submit(**typed)) not in (first, None)
+    assert secret_in(tab.submit(**typed, comment="edited")) not in (first, None)
+
+
+def register(browser, user):
+    """Register a second host, and return its secret."""
+    user.fqdn = f"{user.label}-2.{DOMAIN}"
+    browser.type("#name", f"{user.label}-2")
+    browser.type("#address", "192.0.2.2")
+    browser.click_words("Register")
+    return browser.wait_for("#secret").text
+
+
+@pytest.mark.parametrize("removal", ["/nic/unregister?fqdn=", "/nic/delete?myip=0.0.0.0&hostname="])
+def test_a_reload_after_the_registration_brings_back_no_host_and_no_address(browser, user, primary, removal):
+    register(browser, user)
+    assert user.ask(removal + user.fqdn).ok
+    before = stored(user)
+
+    browser.driver.refresh()
+
+    assert (stored(user), primary.records.get((user.fqdn, "A"))) == (before, None)
+    assert ("was sent before" in browser.text()) == ("unregister" in removal)
+
+
+@pytest.mark.parametrize("page", ["registration", "new secret"])
+def test_the_secret_can_still_be_copied_after_save(browser, user, primary, page):
+    user.secret = register(browser, user)
+    if page == "new secret":
+        browser.open(f"/hosts/{user.fqdn}")
+        browser.click_words("Create a new secret")
+        user.secret = browser.wait_for("#secret").text
+
+    for address, result in (("224.0.0.1", "is a multicast"), ("192.0.2.3", "The changes are saved")):
+        browser.type("#ipv4", address)
+        browser.click_words("Save")
+        browser.wait_for_text(result)
+        assert browser.wait_for("#secret").text == user.secret
+
+    assert update(user, "192.0.2.4").text == "good 192.0.2.4"
+    browser.driver.refresh()
+    assert (browser.wait_for("#secret").text, primary.records[user.fqdn, "A"]) == (user.secret, "192.0.2.4")
+    browser.open(f"/hosts/{user.fqdn}")
+    assert user.secret not in browser.driver.page_source
+
+
+def test_a_comment_hides_no_failed_update(browser, user, primary):
+    before = stored(user)[user.fqdn]["last_update_ipv4"]
+    with primary.failing("down"):
+        update(user, "192.0.2.2,2001:db8::2")
+        user.ask(f"/nic/delete?hostname={user.fqdn}")
+    browser.open(f"/hosts/{user.fqdn}")
+    browser.type("#comment", "new")
+    browser.click_words("Save")
+
+    browser.wait_for_text("The changes are saved")
+    assert PRIMARY_FAILED in browser.text()
+    assert [stored(user)[user.fqdn][f"last_update_ipv{number}"] for number in "46"] == [before, None]
+
+
+def test_the_pages_say_that_a_host_needs_a_new_secret_after_an_unblock(dns, browser, user):
+    dns.call("block", user.subject)
+    dns.call("unblock", user.subject)
+    browser.open("/")
+    sign_in(browser, user)
+    browser.wait_for_text("Needs a new secret")
+    browser.open(f"/hosts/{user.fqdn}")
+    assert "A block has revoked the secret" in browser.wait_for(".error").text
+
+    browser.click_words("Create a new secret")
+    browser.wait_for("#secret")
+    assert "revoked" not in browser.text()
+
+
+@pytest.mark.parametrize("path", ["/logout", "/login/egi-checkin/"])
+def test_the_address_of_a_button_says_what_to_do(browser, user, path):
+    browser.open(path)
+    assert "use the button" in browser.wait_for(".error").text
+    browser.click_words("Back to your hosts")
+    browser.wait_for_text(user.fqdn)
 
 
 def test_a_double_click_for_a_secret_shows_the_one_that_works(dns, browser, user):

@@ -57,6 +57,7 @@ def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -
     On its own, the view would replace an invalid address with the client's IP, and give no reason for a failure.
     """
     caller, agent = request.META["REMOTE_ADDR"], request.headers.get("User-Agent", "")
+    before = {family: (getattr(entry, family), getattr(entry.host, f"last_update_{family}")) for family in ("ipv4", "ipv6")}
     try:
         request.GET["myip"] = ",".join(addresses.read(dict(request.GET.lists()), action, caller, agent))
         _check_hostname(request.GET.get("hostname", entry.fqdn), entry)
@@ -64,7 +65,11 @@ def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -
     except RefusedError as error:
         # Save the reason for the web UI, because routers do not show it. Raising would roll back the transaction.
         reason, is_our_fault = answers.one_line(error), isinstance(error, DnsError)
-        entry.host.refresh_from_db()  # the view saves its own copy of the row
+        entry.refresh_from_db()
+        entry.host.refresh_from_db()  # the view saves its own copy of the row, with the time of this attempt
+        for family, (address, updated) in before.items():
+            if getattr(entry, family) == address:
+                setattr(entry.host, f"last_update_{family}", updated)
         entry.host.register_client_result(REFUSED + reason, fault=not is_our_fault)
         if is_our_fault:
             entry.host.register_server_result(reason, fault=True)

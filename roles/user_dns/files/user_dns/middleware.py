@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from django.http import HttpRequest, HttpResponse
 from social_core.exceptions import SocialAuthBaseException
 from social_django.middleware import SocialAuthExceptionMiddleware
@@ -21,6 +23,10 @@ def from_nginx(view: View) -> View:
         if "%00" in request.META.get("QUERY_STRING", "") or "\0" in request.path:
             return refusal(request, RefusedError("The request has a NUL byte."))
         response = view(request)
+        if response.status_code == HTTPStatus.METHOD_NOT_ALLOWED and not response.content:
+            text = "This address cannot be opened directly. Go back to your hosts, and use the button there."
+            response.content = refusal(request, RefusedError(text)).content
+            del response.headers["Content-Length"]
         response.headers["Content-Security-Policy"] = "default-src 'none'; style-src 'self'; base-uri 'none'"
         response.headers["Cache-Control"] = "no-store"  # even GET requests change hosts and return secrets
         return response

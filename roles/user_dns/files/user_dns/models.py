@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime
 
 from django.conf import settings
+from django.contrib.auth.hashers import is_password_usable
 from django.db import models
 from django.utils import timezone
 
@@ -40,16 +41,21 @@ class Entry(models.Model):
     def updated(self) -> datetime.datetime | None:
         """The time of the last successful update.
 
-        This is the earlier of two timestamps that can each be too recent: nsupdate.info's includes failed updates, and
-        `used` is reset by a database restore.
+        This is the earlier of two timestamps that can each be too recent: up to release 2.2.0, nsupdate.info's
+        included failed updates, and `used` is reset by a database restore and by each change in the web UI.
         """
         attempts = [time for time in (self.host.last_update_ipv4, self.host.last_update_ipv6) if time]
         return min(self.used, max(attempts)) if attempts else None
 
     @property
     def refusal(self) -> str:
-        """Why the last DynDNS2 request has failed; empty if it has not, or if the host was saved in the web UI since."""
+        """Why the last DynDNS2 request has failed; empty if it has not, or if an address was saved in the web UI since."""
         return str(self.host.client_result_msg or "").partition(REFUSED)[2]
+
+    @property
+    def has_secret(self) -> bool:
+        """Whether the host has a secret. A block revokes it."""
+        return bool(is_password_usable(self.host.update_secret))
 
     @property
     def blocked(self) -> bool:

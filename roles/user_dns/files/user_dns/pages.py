@@ -29,6 +29,7 @@ from .models import Entry
 _get_or_post = require_http_methods(["GET", "POST"])
 # If only the primary's answer was lost, DNS has the change until the next run of repair.py.
 _NOT_SAVED = "The change is not saved, although DNS may serve it for ten minutes. Try again later."
+_REMEMBERED_FORMS = 100  # for each session
 
 
 def _show_refusals(page: View) -> View:
@@ -71,6 +72,12 @@ def home(request: HttpRequest) -> HttpResponse:
     form = forms.Registration(request.POST)
     if not form.is_valid():
         return _render_list(request, account, form, 400)
+    if _was_sent(request):
+        return _repeat_registration(request, account, "{name}.{domain}".format_map(form.cleaned_data))
+    return _register(request, account, form)
+
+
+def _register(request: HttpRequest, account: Account, form: forms.Registration) -> HttpResponse:
     typed = form.cleaned_data
     try:
         entry, secret = hosts.register(
@@ -88,6 +95,20 @@ def home(request: HttpRequest) -> HttpResponse:
     except RefusedError as error:
         form.add_error(None, str(error))
         return _render_list(request, account, form, error.status)
+    _remember_form(request)
+    return _report_registered(request, entry, secret)
+
+
+def _repeat_registration(request: HttpRequest, account: Account, fqdn: str) -> HttpResponse:
+    """Respond to a reload of the page after a registration, and change nothing."""
+    entry = hosts.find(fqdn)
+    if entry and entry.host.created_by_id == account.user.pk and (shown := hosts.secret_from(entry, _seed(request))):
+        return _report_registered(request, entry, shown)
+    messages.warning(request, "This form was sent before, so nothing was changed. These are your hosts now.")
+    return redirect("/")
+
+
+def _report_registered(request: HttpRequest, entry: Entry, secret: str) -> HttpResponse:
     messages.success(request, f"{entry.fqdn} is registered.")
     return _render_host(request, entry, forms.Changes(entry), secret=secret)
 
@@ -98,21 +119,28 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Show a host, and change its addresses, its wildcard and its comment."""
     if request.method == "GET":
         return _render_host(request, entry, forms.Changes(entry))
+    shown = hosts.secret_from(entry, _seed(request))  # the form of a page that shows the secret passes its seed on
+    if _was_sent(request):
+        messages.info(request, "This form was sent before, so nothing more was changed.")
+        return _render_host(request, entry, forms.Changes(entry), secret=shown)
     form = forms.Changes(entry, request.POST)
     if not form.is_valid():
-        return _render_host(request, entry, form, 400)
+        return _render_host(request, entry, form, 400, secret=shown)
     try:
         _save(entry, {name: form.cleaned_data[name] for name in form.changed_data})
     except DnsError as error:
         entry.refresh_from_db()
         form.add_error(None, f"{error.problem} {_NOT_SAVED}")
-        return _render_host(request, entry, form, error.status)
+        return _render_host(request, entry, form, error.status, secret=shown)
     if form.has_changed():
         messages.success(request, "The changes are saved.")
     else:
         messages.info(request, "The form had no changes.")
     if kept := ", ".join(form.changed_elsewhere()):
         messages.warning(request, f"The host was changed after you opened the page. These newer values are kept: {kept}.")
+    if shown:  # a redirect would lose it
+        _remember_form(request)
+        return _render_host(request, entry, forms.Changes(entry), secret=shown)
     return redirect("host", entry.fqdn)
 
 
@@ -193,10 +221,24 @@ def _save(entry: Entry, edited: Mapping[str, Any]) -> None:
     entry.wildcard = edited.get("wildcard", entry.wildcard)
     hosts.set_addresses(entry, **addresses)
     entry.host.comment = edited.get("comment", entry.host.comment)
-    entry.host.client_result_msg = ""  # the last update is this one, so an earlier failure is not shown
+    if addresses:  # the last update is this one, so an earlier failure is not shown
+        entry.host.client_result_msg = ""
     entry.host.save()
     for family in addresses:
         entry.host.poke(family, True)
+
+
+def _form_id(request: HttpRequest) -> str:
+    return hashlib.sha256(request.POST.urlencode().encode()).hexdigest()[:32]
+
+
+def _remember_form(request: HttpRequest) -> None:
+    """Record a form whose response is a page and no redirect, because a reload of that page sends the form again."""
+    request.session["forms"] = [*request.session.get("forms", ()), _form_id(request)][-_REMEMBERED_FORMS:]
+
+
+def _was_sent(request: HttpRequest) -> bool:
+    return _form_id(request) in request.session.get("forms", ())
 
 
 def _seed(request: HttpRequest) -> str:
