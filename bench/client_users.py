@@ -78,7 +78,8 @@ class User:
             file.parent.mkdir(parents=True)
             file.touch(0o600)
             until = time.time() + auth["lease_duration"]
-            file.write_text(json.dumps({"service": url, "vo": "", "subject": subject, "token": self.token, "until": until}))
+            login = {"service": url, "vo": "", "subject": subject, "token": self.token, "until": until}
+            file.write_text(f"{json.dumps(login)}\n")
 
     def store(self, secrets: dict[str, dict[str, str]]) -> None:
         """Write secrets without the client."""
