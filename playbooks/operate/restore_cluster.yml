@@ -3,7 +3,8 @@
 #
 # What it does    It decrypts the backup on this controller, and prints the date of its data. It restores the backup on one node,
 #                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
-#                 backup was taken. It revokes all tokens, because tokens that were revoked after the backup would be valid again.
+#                 backup was taken. The other servers start when the first node is unsealed, so that nobody else can initialise them.
+#                 It revokes all tokens, because tokens that were revoked after the backup would be valid again.
 #                 Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=newest copies the newest verified backup of the hosts to this controller, and restores it.

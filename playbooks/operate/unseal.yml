@@ -2,6 +2,7 @@
 # Runbook: docs/runbooks/unseal.md
 #
 # What it does    It submits the unseal key shares that you can decrypt, and says how many each node still needs and who holds them.
+#                 Once a node is active, it starts the new servers that an installation or a restore has left stopped.
 #                 When all nodes are unsealed, it verifies that every member is a healthy voter.
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to the nodes, and HTTPS access to their API.
 # Options         -e bundle_id=<id> selects a key set. Use it only if a runbook or a message of this playbook names that id.

@@ -2,7 +2,7 @@
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import damage
+from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import preflight
@@ -24,13 +24,15 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Check nodes, clocks, threshold and the operators' PGP keys."""
+        states = self.node_states(options["members"])
         report = preflight.run(
             arguments.connection(options),
             arguments.operators(options),
             options["threshold"],
             key_min_days=options["key_min_days"],
             max_clock_offset=options["max_clock_offset"],
-            damaged=damage.by_node(self.node_states(options["members"])),
+            damaged=damage.by_node(states),
+            waiting=[name for name, state in states.items() if members.waits_to_join(state)],
         )
         for warning in report.warnings:
             self.warn(warning)

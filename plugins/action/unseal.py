@@ -63,6 +63,8 @@ class ActionModule(Operation):
             selected=options["selected"],
             declared=declared_operators.by_name(self.optional_variable("vault_cluster_operators"), "name"),
             must_not_join=self._join_objections(options, states, roles),
+            waiting=[name for name, state in states.items() if members.waits_to_join(state)],
+            raft_members=members.raft_member_ids([members.Member.from_node_state(*each) for each in states.items()]),
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}
         after = {node.state.name: node.state.brief() for node in outcome.nodes}
@@ -72,6 +74,7 @@ class ActionModule(Operation):
             "active": outcome.active,
             "accepted_by": [node.state.name for node in outcome.nodes if node.has_accepted(bundle)],
             "blocked": [node.state.name for node in outcome.nodes if node.blocked],
+            "to_start": [node.state.name for node in outcome.nodes if node.state.waits and outcome.active],
             "messages": outcome.messages,
             "diff": arguments.diff(before, after, "seal state"),
         }

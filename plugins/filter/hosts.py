@@ -132,6 +132,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
+            "cluster_is_sealed": decisions.cluster_is_sealed,
             "disks_of_members": disks_of_members,
             "doubtful_members": decisions.doubtful_members,
             "first_candidate": first_candidate,

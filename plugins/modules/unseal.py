@@ -20,6 +20,7 @@ description:
   - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
     It also applies to a node with the data of a restore that other members have abandoned. If such a node is unsealed
     already, and no node is active, the task sends no share at all.
+  - A node that has data gets no share either if the active node does not list it as a member.
 options:
   use_bundle:
     description: Whether to use O(bundle) instead of O(bundle_file) outside check mode too.
@@ -94,5 +95,13 @@ blocked:
   returned: always
   type: list
   elements: str
+to_start:
+  description: >-
+    Nodes without data whose server can join now. C(vault_server_state) shows that it is stopped and disabled. Start it, and
+    unseal again.
+  returned: always
+  type: list
+  elements: str
+  version_added: 2.3.0
 failures: {description: One message for each error., returned: on failure, type: list, elements: str}
 """

@@ -45,8 +45,8 @@
 - fault: A member with an empty disk is unsealed and votes with an empty log.
   promise: docs/design.md, a host with an empty disk joins as a new member
   file: plugins/module_utils/node/members.py
-  old: return [name for name in empty if name in raft_members]
-  new: return [name for name in empty if name not in raft_members]
+  old: return [name for name in empty if name in raft_member_ids(members)]
+  new: return [name for name in empty if name not in raft_member_ids(members)]
   test: tests/unit/module_utils/node/test_members.py::test_only_members_with_an_empty_disk_are_reported
 - fault: wipe_backups deletes the site's own files in the directory of the backups.
   promise: docs/runbooks/replace-site.md
@@ -244,6 +244,12 @@
   old: "verified = _verified_after(restored, reports)"
   new: "verified = []"
   test: tests/unit/plugin_utils/recovery/test_survivors.py::test_a_backup_with_later_data_is_named_and_needs_the_option
+- fault: A restore overlooks a newer backup that the host's program cannot read.
+  promise: docs/runbooks/restore-cluster.md#if-a-newer-backup-exists
+  file: plugins/plugin_utils/recovery/survivors.py
+  old: if later else ""
+  new: if False else ""
+  test: tests/unit/plugin_utils/recovery/test_newer_backup.py::test_only_a_later_backup_that_the_program_cannot_read_counts
 - fault: A voter with an empty disk is unsealed while the active node has no SSH.
   promise: docs/runbooks/unseal.md
   file: plugins/module_utils/node/members.py

@@ -207,9 +207,9 @@
 - fault: A node joins by API, and a later rekey on it leaves shares that open nothing
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: plugins/plugin_utils/keys/unseal.py
-  old: "        joining = node.joining = self._waits(api).ask(api.is_joining)\n"
+  old: "        joining = self._waits(api).ask(api.is_joining)\n"
   new: |2
-            joining = node.joining = self._waits(api).ask(api.is_joining)
+            joining = self._waits(api).ask(api.is_joining)
             if joining and (to := self._find_active_node()):
                 body = {"leader_api_addr": to.node.connect_url, "leader_tls_servername": to.node.host}
                 api._transport.send("POST", "sys/storage/raft/join", json=body | {"leader_ca_cert": api._transport.ca})
@@ -238,6 +238,24 @@
   old: "if not unit or not _has_sealed_itself(invocation):"
   new: "if not unit:"
   test: tests/integration/auto_unseal/test_self_seal.py::test_a_server_that_a_person_has_sealed_is_not_restarted
+- fault: A node that somebody else has initialised gets a share.
+  promise: docs/security.md
+  file: plugins/plugin_utils/keys/unseal.py
+  old: if self.raft_members and not
+  new: if False and not
+  test: tests/integration/keys/test_foreign_node.py::test_a_node_with_as_many_shares_as_the_cluster_is_named_whether_it_is_sealed_or_not
+- fault: A node that somebody else has initialised gets a generic name.
+  promise: docs/security.md
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
+  old: if accepted and outcome.kind is ProbeStatus.FORBIDDEN
+  new: if False
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_server_that_somebody_else_has_initialised_gets_no_name
+- fault: A rehearsal with retired shares resets its reminder.
+  promise: docs/runbooks/rekey.md
+  file: plugins/module_utils/programs/backup/opened.py
+  old: if done and not copy.retired
+  new: if done
+  test: tests/integration/programs/test_backup.py::test_a_rehearsal_with_retired_shares_says_so_and_does_not_count
 - fault: The status is green while a former operator has a share.
   promise: docs/runbooks/operators.md
   file: plugins/module_utils/health/checks/keys.py

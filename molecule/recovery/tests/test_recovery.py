@@ -35,6 +35,7 @@ SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 STORAGE = "vm-job"
 BACKUPS = "/var/backups/secrets"
 MARKER = "/etc/openbao/restore-in-progress"
+SERVER_UNIT = "systemctl is-active openbao; systemctl is-enabled openbao"
 SECRET = {"password": "written before the loss"}
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 
@@ -172,7 +173,7 @@ def test_the_suggested_restore_command_selects_the_backup_from_before_the_remova
     assert working_jobs(lab, revoked) == ["honest"]
 
 
-def unseal_with_wrong_keys(lab: Lab, operator: str, *, abandoned_restore: bool) -> None:
+def unseal_with_wrong_keys(lab: Lab, operator: str, *, abandoned_restore: bool) -> Run:
     """Run unseal from a controller whose bundle looks newer than that of the nodes, and check that the valid keys stay."""
     file = lab.state / "unseal-bundle.json"
     valid = bundles.require(str(file))
@@ -181,11 +182,12 @@ def unseal_with_wrong_keys(lab: Lab, operator: str, *, abandoned_restore: bool) 
     replaces = tuple(Retired(each.bundle_id, *each.keys.numbers) for each in history)
     bundles.write(file, replace(other, serial=9, replaces=replaces).render())
 
-    lab.play(UNSEAL, operator=operator)
+    run = lab.play(UNSEAL, operator=operator)
 
     copies = [lab.bundle(), *(json.loads(lab.ssh(node, "cat /etc/openbao/unseal-bundle.json")) for node in lab.nodes)]
     assert {copy["bundle_id"] for copy in copies} == {valid.bundle_id}
     assert bundles.require(str(bundles.retired_file(file, other.bundle_id))).keys == other.keys
+    return run
 
 
 @pytest.fixture(scope="module")
@@ -199,17 +201,26 @@ def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
     lab.install(":".join(lab.nodes))
     bundle_id = lab.bundle()["bundle_id"]
     (lab.state / "unseal-bundle.json").unlink()
-    options = ["-e", f"backup={revoked.backup}"]
-    assert f"run this again with -e bundle_id={bundle_id}" in lab.run(RESTORE, *options).text
-    options += ["-e", f"bundle_id={bundle_id}"]
+    stored = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
+    newer = [each["name"] for each in stored if each["verified"]][-1]
+    newest = lab.run(RESTORE, "-e", "backup=newest")
+    assert f"The newest verified backup is {newer} of {STORAGE}" in newest.text, newest.output[-3000:]
+    assert f"run this again with -e bundle_id={bundle_id}" in newest.text, "it has fetched and decrypted that backup"
+    options = ["-e", f"backup={revoked.backup}", "-e", f"bundle_id={bundle_id}"]
+    lab.ssh(STORAGE, f"chown root: {BACKUPS}")  # the backup program can no longer list its files
     refused = lab.run(RESTORE, *options)
+    lab.ssh(STORAGE, f"chown secrets-backup {BACKUPS}")
     assert (refused.returncode != 0, "add -e accept_data_loss=true" in refused.text) == (True, True), refused.output[-3000:]
+    assert set(re.findall(r"([\w-]+) may have a newer backup", refused.text)) == {STORAGE}, "the new hosts have no backups"
     options += ["-e", "accept_data_loss=true"]
     killed = lab.kill_at(RESTORE, lambda header, _: "Install the other nodes" in header, *options)
     assert killed.returncode < 0, killed.output[-3000:]
     with lab.brief():
         run = lab.play(RESTORE, *options)
-    unseal_with_wrong_keys(lab, "bob", abandoned_restore=False)  # he has the keys of a rekey after the backup
+    stopped = [lab.ssh(node, SERVER_UNIT, check=False).split() == ["inactive", "disabled"] for node in lab.nodes]
+    assert sorted(stopped) == [False, True, True], "nobody can initialise the other nodes, also after a reboot"
+    unsealed = unseal_with_wrong_keys(lab, "bob", abandoned_restore=False)  # he has the keys of a rekey after the backup
+    assert "Repeat the revocations" in unsealed.text
     return run
 
 
@@ -220,6 +231,13 @@ def test_users_can_work_as_soon_as_one_node_is_unsealed(lab: Lab, first_unsealed
     assert node != "vault-ifca", "the names were there, and it still needs shares"
     login = lab.api(node, "POST", "auth/jwt/login", {"jwt": personas.checkin.token("ada")}).body["auth"]["client_token"]
     assert lab.api(node, "GET", f"{folder(personas)}/vm", token=login).body["data"] == SECRET
+
+
+@pytest.mark.usefixtures("first_unsealed")
+def test_the_joining_nodes_run_and_cannot_be_initialised(lab: Lab) -> None:
+    for node in lab.nodes:
+        assert lab.ssh(node, f"{SERVER_UNIT}; cat /etc/openbao/after-restore").split() == ["active", "enabled"]
+        assert lab.api(node, "PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1}).status == 400
 
 
 @pytest.fixture(scope="module")

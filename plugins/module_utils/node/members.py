@@ -223,6 +223,11 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
     return problems
 
 
+def raft_member_ids(members: Sequence[Member]) -> set[str]:
+    """Return the members of Raft; empty if there is no active node, which alone knows them."""
+    return {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
+
+
 def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> list[str]:
     """Return the members of Raft whose disk is empty.
 
@@ -233,8 +238,7 @@ def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> lis
     Returns:
         Raft node ids; empty if there is no active node, which alone knows the members.
     """
-    raft_members = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
-    return [name for name in empty if name in raft_members]
+    return [name for name in empty if name in raft_member_ids(members)]
 
 
 def join_objections(
@@ -249,8 +253,7 @@ def join_objections(
         has_data: each node → whether its disk has Raft data; None if it was not read.
         uninitialised: the nodes whose API reports that they have no data.
     """
-    voters = {name for member in members if member.active and member.autopilot for name in member.autopilot.nodes}
-    if voters:
+    if voters := raft_member_ids(members):
         return {
             name: f"It is a member of Raft, but has no Raft data. Make it reachable by SSH, and check that its filesystem "
             f"is mounted. If the data is lost, run egi.secrets.operate.replace_site -e remove={name}."
@@ -265,6 +268,22 @@ def join_objections(
         for name, known in has_data.items()
         if not known and len(may_have_data - {name}) > 1
     }
+
+
+def waits_to_join(state: Mapping[str, Any] | None) -> bool:
+    """Return whether a server is completely installed, and a playbook keeps it stopped until it can join.
+
+    Anybody who reaches a server without data can initialise it, until an active node has answered its request to join.
+
+    Args:
+        state: the result of the module node_state; None if it was not read.
+    """
+    if not state or state.get("has_raft_data") is not False or state.get("damage"):
+        return False
+    is_installed = all(
+        state.get("tls_files") or [None]
+    )  # a deployment writes them last, and the wipe of a host removes them
+    return is_installed and not (state["running"] or state["starts_at_boot"])
 
 
 def removed_members(members: Sequence[Member], with_data: Sequence[str]) -> list[str]:

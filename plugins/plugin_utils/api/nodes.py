@@ -1,7 +1,7 @@
 """The state of the nodes and the active node, as their APIs report them."""
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
@@ -15,6 +15,7 @@ from .api import Api, Health, SealStatus, in_parallel
 
 _PAUSE = 0.2
 RESTART = 15.0  # seconds to wait for members that may be restarting
+_NO_DATA = SealStatus(initialized=False, sealed=True, threshold=0, shares=0, progress=0, nonce="", cluster_id="", version="")
 
 
 @dataclass(frozen=True)
@@ -28,6 +29,7 @@ class NodeState:
         problem: a message that says why it is unreachable; otherwise empty.
         product: title of its product; empty if it is unreachable.
         second: its clock, in seconds since the epoch; 0 if it is not known.
+        waits: it has no data, and its server stays stopped until it can join.
     """
 
     name: str
@@ -36,6 +38,7 @@ class NodeState:
     problem: str = ""
     product: str = ""
     second: int = field(default=0, compare=False)
+    waits: bool = False
 
     @property
     def initialized(self) -> bool:
@@ -66,11 +69,23 @@ class NodeState:
         }
 
 
-def observe_nodes(apis: list[Api]) -> list[NodeState]:
-    """Return the state of all nodes, read in parallel. If a node does not respond, its role is `unreachable`."""
-    return [
+def observe_nodes(apis: list[Api], waiting: Collection[str] = ()) -> list[NodeState]:
+    """Return the state of all nodes, read in parallel. If a node does not respond, its role is `unreachable`.
+
+    Args:
+        apis: APIs of the nodes.
+        waiting: the nodes whose server is stopped until it can join. If there is a cluster, they count as `uninitialised`.
+    """
+    states = [
         NodeState(api.node.name, "unreachable", None, str(state)) if isinstance(state, SecretsError) else state
         for api, state in zip(apis, in_parallel(apis, _observe_node), strict=True)
+    ]
+    has_cluster = any(state.initialized for state in states)
+    return [
+        NodeState(state.name, "uninitialised", _NO_DATA, waits=True)
+        if has_cluster and state.status is None and state.name in waiting
+        else state
+        for state in states
     ]
 
 
@@ -92,6 +107,22 @@ def mixed_products(states: Sequence[NodeState]) -> list[str]:
     return [
         f"The nodes run different products ({listed}). In one Raft cluster, the HashiCorp Vault members would crash. Stop "
         "the servers that do not belong to the cluster. To change the product, see docs/migration.md."
+    ]
+
+
+def several_clusters(states: Sequence[NodeState]) -> list[str]:
+    """Return a message if the nodes belong to different clusters. A sealed node does not report its cluster."""
+    members: dict[str, list[str]] = {}
+    for state in states:
+        if state.cluster_id:
+            members.setdefault(state.cluster_id, []).append(state.name)
+    if len(members) <= 1:
+        return []
+    listed = "; ".join(f"{' and '.join(names)} in {cluster_id}" for cluster_id, names in members.items())
+    return [
+        f"The nodes of group `vault` belong to {len(members)} clusters ({listed}). Sealed nodes are not listed. Somebody "
+        "else may have initialised a new node. Find out which cluster has the users' secrets, and do not delete anything "
+        "until you know. Then move the other nodes to the group `spare`."
     ]
 
 

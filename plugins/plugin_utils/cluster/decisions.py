@@ -1,7 +1,9 @@
 """What the role vault_server does on a node, decided from the state that the module node_state has read."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
+
+from ...module_utils.node.members import Member
 
 
 class Versions(TypedDict):
@@ -141,6 +143,16 @@ def _may_serve_another_certificate(state: State, certificate: str | None) -> boo
     if not served:
         return state["running"]
     return not state["tls"]["error"] and served["sha256"] != certificate
+
+
+def cluster_is_sealed(states: Iterable[Mapping[str, Any] | None]) -> bool:
+    """Return whether a node has data, and none is known to be unsealed. A new server could not join then.
+
+    Args:
+        states: vault_server_state of each member; None if it was not read.
+    """
+    with_data = [state for state in states if state and state["has_raft_data"]]
+    return bool(with_data) and all(Member.from_node_state("", state).sealed for state in with_data)
 
 
 def doubtful_members(server: Mapping[str, Any] | None, *, members: Sequence[str], empty: Sequence[str]) -> list[str]:

@@ -53,6 +53,7 @@ class View(TypedDict):
     unsealed: NotRequired[list[str]]
     # These describe the cluster at the time of preflight.
     down: NotRequired[list[str]]  # absent, and their API does not respond either
+    cannot_join: NotRequired[list[str]]  # not initialised, while no node is unsealed
     all_unsealed: NotRequired[bool]  # every member is unsealed or down
     settled: NotRequired[bool]  # in addition, every host of the play has reported a stable state
     can_settle: NotRequired[bool]  # a majority is up, and every server that does not respond is down
@@ -93,6 +94,8 @@ def cluster_view(
     if checked is not None:
         silent = [node["name"] for node in checked if node["role"] == "unreachable"]
         view["down"] = down = [name for name in silent if name in view["absent"]]
+        any_unsealed = any(node["sealed"] is False for node in checked)
+        view["cannot_join"] = [node["name"] for node in checked if node["role"] == "uninitialised" and not any_unsealed]
         view["all_unsealed"] = sum(node["sealed"] is False for node in checked) + len(down) == len(members)
         view["settled"] = view["all_unsealed"] and all(report.get("settled") for report in reports.values())
         view["can_settle"] = silent == down and is_majority(len(members) - len(down), len(members))

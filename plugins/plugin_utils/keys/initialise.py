@@ -22,6 +22,7 @@ from ...module_utils.errors import (
     RefusedError,
     UnreachableError,
 )
+from ...module_utils.node.members import waits_to_join
 from ..api.api import Api
 from ..api.nodes import NodeState, observe_nodes
 from . import abandoned_data, bundle_choice, node_holders, other_keys, rekey_progress, stored_numbers
@@ -178,7 +179,8 @@ def _check_numbers(states: list[NodeState], current: Bundle, bundle_file: str) -
             raise CeremonyError(
                 f"{state.name} is unsealed by {reported[0]} of {reported[1]} shares, but the unseal bundle has "
                 f"{current.threshold} of {len(current.shares)}. The bundle belongs to another cluster, or is from before a "
-                f"rekey. Find this cluster's bundle on another node or controller, and copy it to {bundle_file}."
+                f"rekey. Find this cluster's bundle on another node or controller, and copy it to {bundle_file}. If "
+                f"{state.name} is a new node, somebody else has initialised it: move it to the group `spare`."
             )
 
 
@@ -263,7 +265,7 @@ def run(
     for node, text in node_bundles.items():
         if text.strip():
             copies[node] = bundles.parse(text, f"on {node}")
-    states = observe_nodes(apis)
+    states = observe_nodes(apis, [name for name, state in (hosts or {}).items() if waits_to_join(state)])
     messages = []
     found = None if copies else _find_interrupted_write(path, states)
     if found:

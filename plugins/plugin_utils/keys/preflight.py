@@ -6,14 +6,14 @@ other members can still be unsealed.
 
 import datetime
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.errors import PgpError, SecretKeyError, SecretsError
 from ...module_utils.health.checks.keys import spare_share
 from ...module_utils.node import damage
 from ..api.api import Api, Health, in_parallel
-from ..api.nodes import NodeState, mixed_products, observe_nodes
+from ..api.nodes import NodeState, mixed_products, observe_nodes, several_clusters
 from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import EXTEND_KEY, VERSION_5_PROBLEM, PublicKey, load_public_key
 from .shares import NODE_PREFIX
@@ -115,10 +115,7 @@ def check_spare_share(operators: list[Operator], threshold: int) -> list[str]:
 
 
 def check_membership(states: list[NodeState]) -> tuple[list[str], list[str]]:
-    """Return failures and warnings about nodes that are down or belong to different clusters.
-
-    A sealed node does not report its cluster id, so two clusters are found only if nodes of both are unsealed.
-    """
+    """Return failures and warnings about nodes that are down or belong to different clusters."""
     failures = mixed_products(states)
     warnings: list[str] = []
     down = [state for state in states if state.role == "unreachable"]
@@ -130,18 +127,7 @@ def check_membership(states: list[NodeState]) -> tuple[list[str], list[str]]:
             failures.append(
                 f"{state.problem} Every member must be up before a cluster is initialised, because this one may have data."
             )
-    members: dict[str, list[str]] = {}
-    for state in states:
-        if state.cluster_id:
-            members.setdefault(state.cluster_id, []).append(state.name)
-    if len(members) > 1:
-        listed = "; ".join(f"{' and '.join(names)} in {cluster_id}" for cluster_id, names in members.items())
-        failures.append(
-            f"The nodes of group `vault` belong to {len(members)} clusters ({listed}). Sealed nodes are not listed. Find "
-            "out which cluster has the users' secrets, and do not delete anything until you know. Then move the other "
-            "nodes to the group `spare`."
-        )
-    return failures, warnings
+    return [*failures, *several_clusters(states)], warnings
 
 
 def load_key(operator: Operator, now: datetime.datetime) -> PublicKey:
@@ -280,6 +266,7 @@ def run(
     key_min_days: float,
     max_clock_offset: float,
     damaged: Mapping[str, damage.Damage] | None = None,
+    waiting: Collection[str] = (),
 ) -> Report:
     """Check nodes, clocks, shares and keys. Changes nothing.
 
@@ -290,8 +277,9 @@ def run(
         key_min_days: days that a key must stay valid.
         max_clock_offset: largest accepted difference between two members' clocks, in seconds.
         damaged: node → why its server cannot start or use its data.
+        waiting: the nodes whose server is stopped until it can join.
     """
-    states = observe_nodes(apis)
+    states = observe_nodes(apis, waiting)
     damages = damage.messages(damaged or {}, {state.name: state.role for state in states})
     initialised = any(state.initialized for state in states)
     report = Report(initialized=initialised, states=states)
@@ -301,7 +289,7 @@ def run(
     report.failures += list(damages.values()) if damages and not initialised else failures
     report.warnings += warnings
     tolerable = report.warnings if initialised else report.failures  # problems that must not keep other nodes sealed
-    up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable"]
+    up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable" and not state.waits]
     if up:
         judgement, _ = measure_clocks(up, max_clock_offset)
         message = clock_problem(judgement, max_clock_offset)

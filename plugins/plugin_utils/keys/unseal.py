@@ -12,6 +12,7 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
   node is reported as blocked, and the playbook restarts it.
 * **Never join by POST sys/storage/raft/join.** A wrong key would give an error then. But if retry_join gets a response
   afterwards, a later rekey on that node can make all shares useless: see stored_numbers.py.
+* Until it has that challenge, anybody can initialise the node. So the playbooks keep its server stopped until then.
 * While a node joins, only sys/health responds.
 * A node that joins tries its shares once, on the first keyring that it receives. If it replays a log with a rekey, that can
   be an older keyring. It then stays sealed, and needs the shares again.
@@ -35,7 +36,7 @@ from ...module_utils.errors import (
 )
 from ...module_utils.node import damage, missing_key
 from ..api.api import Api, SealStatus, in_parallel
-from ..api.nodes import NodeState, mixed_products, observe_nodes
+from ..api.nodes import NodeState, mixed_products, observe_nodes, several_clusters
 from ..api.transport import Secret
 from ..waiting import Wait
 from . import stored_numbers
@@ -65,6 +66,8 @@ def run(
     other_sets: OtherSets | None = None,
     selected: bool = False,
     declared: Collection[str] = (),
+    waiting: Collection[str] = (),
+    raft_members: Collection[str] = (),
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
 
@@ -84,12 +87,14 @@ def run(
         other_sets: other keys of this cluster. They are named if a node rejects a full set of shares.
         selected: an operator has selected the keys of `bundle`, so an unseal attempt may still have shares of other keys.
         declared: the operators of the inventory.
+        waiting: the nodes whose server is stopped until it can join. The caller starts them if a node is active afterwards.
+        raft_members: the members according to the active node, if they are known. Another node with data gets no share.
 
     Raises:
         CeremonyError: no node is initialised, or none responds.
         PgpError: there are secret keys for shares, but none of the shares could be decrypted.
     """
-    states = observe_nodes(apis)
+    states = observe_nodes(apis, waiting)
     refused = damage.messages(damaged or {}, {state.name: state.role for state in states})
     _check_states(states, list(refused.values()))
     shares = OperatorShares(bundle.keys, homes)
@@ -98,6 +103,7 @@ def run(
         for state in states
     }
     this_run = _Run(apis, bundle, shares, timeouts, results, must_not_join=must_not_join or {})
+    this_run.raft_members = raft_members
     this_run.other_sets = other_sets or OtherSets()
     this_run.declared = declared
     this_run.is_guess = not selected and not any(state.role in ("active", "standby") for state in states)
@@ -120,12 +126,12 @@ def run(
     elif pending:
         this_run.unseal()
     if not check_mode:
-        this_run.refresh()
+        this_run.refresh(waiting)
     return this_run.result(check_mode=check_mode)
 
 
 def _check_states(states: list[NodeState], damages: list[str]) -> None:
-    if mixed := mixed_products(states):
+    if mixed := mixed_products(states) or several_clusters(states):
         raise CeremonyError(f"{mixed[0]} No share was sent.")
     if damages and not any(state.initialized for state in states):
         raise CeremonyError(" ".join(["No share was sent.", *damages]))
@@ -142,6 +148,15 @@ def _refuse_outdated_threshold(bundle: Bundle, name: str, numbers: Numbers) -> N
         raise NodeError(name, f"{name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
 
 
+def _not_a_member_error(name: str) -> NodeError:
+    return NodeError(
+        name,
+        f"No share was sent to {name}. It has data, but is not a member of the cluster: it was removed, or somebody else "
+        "has initialised it. If it has only just joined, run this again. Otherwise run egi.secrets.operate.replace_site "
+        f"-e remove={name} -e wipe=true, which deletes that data and adds it as a new member.",
+    )
+
+
 @dataclass
 class _Run:
     """The state of one run."""
@@ -154,6 +169,7 @@ class _Run:
     active: str = ""
     shares_of_keys: dict[KeySet, OperatorShares] = field(default_factory=dict)
     must_not_join: Mapping[str, str] = field(default_factory=dict)
+    raft_members: Collection[str] = ()
     other_sets: OtherSets = field(default_factory=OtherSets)
     declared: Collection[str] = ()
     is_guess: bool = False  # no operator has selected the keys, and no node is unsealed
@@ -172,6 +188,7 @@ class _Run:
         if leader is None:
             return
         found = leader
+        joining = [api for api in joining if not self.results[api.node.name].before.waits]
         self._decrypt_shares(joining)
         self._for_each(joining, lambda api: self._join_and_unseal(api, found))
 
@@ -186,7 +203,7 @@ class _Run:
                 f"({', '.join(self.shares.operators)})."
             )
 
-    def refresh(self) -> None:
+    def refresh(self, waiting: Collection[str]) -> None:
         """Read the state of all nodes again. If a majority is unsealed, wait for an active node first."""
         unsealed = [api for api in self.apis if self._is_unsealed(api)]
         if is_majority(len(unsealed), len(self.apis)):
@@ -199,7 +216,7 @@ class _Run:
                     "members can reach each other on the cluster port (8201), and read their journals. If a site is being "
                     "replaced, the member that leaves may be the active node: run egi.secrets.operate.replace_site again."
                 )
-        for state in observe_nodes(self.apis):
+        for state in observe_nodes(self.apis, waiting):
             self.results[state.name].state = state
 
     def result(self, *, check_mode: bool) -> UnsealResult:
@@ -318,7 +335,10 @@ class _Run:
         if not status.sealed:
             return
         node = self.results[api.node.name]
-        joining = node.joining = self._waits(api).ask(api.is_joining)
+        joining = self._waits(api).ask(api.is_joining)
+        if self.raft_members and not (joining or node.joining or api.node.name in self.raft_members):
+            raise _not_a_member_error(api.node.name)
+        node.joining = joining
         if joining and (why := self.must_not_join.get(api.node.name)):
             raise NodeError(api.node.name, f"No share was sent to {api.node.name}. {why}")
         candidates = self._candidates(api, status, joining=joining)

@@ -3,6 +3,7 @@
     name: vault_server
   vars:
     __vault_server_restoring: true
+    __vault_server_follows_restore: true  # their servers start when the first node is unsealed
   when: inventory_hostname != __recovery_first_node
 
 - name: Record on each node that the data is from a backup

@@ -5,7 +5,8 @@
   loop: [initialise.yml, write-bundle.yml]
   loop_control: { loop_var: __vault_cluster_step }
   vars:
-    __vault_cluster_accepted_by: "{{ vault_cluster_unseal.accepted_by | default([]) }}"
+    __vault_cluster_accepted_by: >-
+      {{ __vault_cluster_first_unseal.accepted_by | default([]) + vault_cluster_unseal.accepted_by | default([]) }}
     __vault_cluster_for_unseal: true
   when: vault_cluster_init.unproven and __vault_cluster_accepted_by | length > 0
 

@@ -11,6 +11,13 @@
   ansible.builtin.include_tasks: read-excluded-members.yml
   when: __vault_cluster_excluded | length > 0 and not __vault_cluster_view.all_unsealed
 
+- name: Stop the servers that cannot join yet
+  ansible.builtin.include_tasks: stop-joining.yml
+  when:
+    - vault_node_id in __vault_cluster_view.cannot_join and vault_node_id != vault_cluster_init.initialised
+    - vault_server_state.running | default(false) and vault_server_state.has_raft_data is false
+    - not ansible_check_mode
+
 # If all nodes that are up are unsealed, gpg is not called.
 - name: Submit the operator's shares to sealed nodes
   egi.secrets.unseal:
@@ -18,7 +25,9 @@
     use_bundle: true
     selected: "{{ __vault_cluster_bundle_id | default('') | length > 0 }}"
   run_once: true
-  register: vault_cluster_unseal
+  register:
+    vault_cluster_unseal: _task.result
+    __vault_cluster_first_unseal: _task.result  # the next includes submit the shares again, but only to the other nodes
   when:
     - vault_cluster_init.bundle | length > 0
     - not __vault_cluster_view.all_unsealed
@@ -40,6 +49,10 @@
   vars:
     vault_cluster_blocked: "{{ vault_cluster_unseal.blocked }}"
   when: vault_cluster_unseal.blocked | default([]) | length > 0
+
+- name: Let the nodes join that have waited for an active node
+  ansible.builtin.include_tasks: start-joining.yml
+  when: vault_cluster_unseal.to_start | default([]) | length > 0 and not ansible_check_mode
 
 - name: Store the keys that a server has accepted, and end a restore
   ansible.builtin.include_tasks: after-unseal.yml

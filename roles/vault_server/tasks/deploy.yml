@@ -1,4 +1,4 @@
-# Starts a stopped server. Never restarts a running one.
+# Starts a stopped server, unless it would have to wait for an unsealed node to join. Never restarts a running one.
 - name: Read the state of the node, and compare the members with the inventory
   ansible.builtin.import_tasks: check-members.yml
 

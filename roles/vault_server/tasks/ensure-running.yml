@@ -33,7 +33,7 @@
     daemon_reload: true
   register: __vault_server_started
   failed_when: false  # a later task fails, with the reason from the server
-  when: not __vault_server_unit_missing and not __vault_server_decided.damaged
+  when: not __vault_server_unit_missing and not __vault_server_decided.damaged and not __vault_server_joins_later
 
 - name: Read the state of the node again
   ansible.builtin.import_tasks: read-state.yml

@@ -21,7 +21,11 @@ from testkit.paths import ROOT
 from testkit.system_programs import need
 
 REPLACED_TASKS = {
-    "vault_server/tasks/main.yml": [{"command": "systemctl start openbao"}, {"import_tasks": "read-state.yml"}],
+    "vault_server/tasks/main.yml": [
+        {"import_tasks": "read-state.yml"},
+        {"command": "systemctl start openbao", "when": "not __vault_server_joins_later"},
+        {"import_tasks": "read-state.yml"},
+    ],
     "vault_server/tasks/preflight.yml": [],
     "auto_unseal/tasks/look.yml": [{"set_fact": {"auto_unseal_installed": {"stat": {"exists": False}}}}],
 }
@@ -71,6 +75,9 @@ class Hosts:
         profile = products.product_profile("openbao")
         paths = {name: f"{home}/{name}" for name in profile["paths"]}
         paths |= {"config_dir": f"{home}/etc", "data_dir": f"{home}/raft", "socket": str(server.socket)}
+        Path(paths["tls_dir"]).mkdir()
+        for name in ("ca.crt", "server.crt", "server.key"):  # an installed node has them. This server reads its own
+            Path(paths["tls_dir"], name).touch()
         return {
             "ansible_python_interpreter": f"{home}/bin/python",
             "backup_directory": f"{home}/backups",

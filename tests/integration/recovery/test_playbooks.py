@@ -10,8 +10,10 @@ from contextlib import closing
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.http_client import UnixConnection
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UnreachableError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import storage
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots.local import LocalServer
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from testkit.local.cluster.copies import Original
 from testkit.local.cluster.recovery import ABANDON, MOVE_ASIDE, PUT_BACK, Hosts
 from testkit.local.cluster.rekey import Rekey
@@ -144,6 +146,31 @@ def test_the_runbook_restores_the_newest_backup_of_the_hosts_and_names_it(hosts)
     assert (run.returncode, "n1 needs 1 more share" in run.text) == (0, True), run.output
     assert f"The newest verified backup is {name} of n2" in run.text
     assert (hosts.root / "alice/.state" / name).read_bytes() == snapshot
+
+
+def test_a_server_that_will_join_starts_only_when_it_can_no_longer_be_initialised(hosts):
+    other = hosts.ceremony.api(hosts.servers[1])
+    assert exit_codes(hosts, MOVE_ASIDE) == {0}
+
+    output = restore(hosts, key_ids(hosts)[0])
+
+    assert "n2 joins the cluster after other nodes are unsealed" in output
+    assert "The run continues with the other members" not in output, "it does not count as a node that is down"
+    with pytest.raises(UnreachableError):
+        other.health()
+    hosts.on_each_node("systemctl start openbao", "n2")  # as a first installation does
+    hosts.play("alice", "unseal")
+    with pytest.raises(UnreachableError):
+        other.health()
+
+    output = hosts.play("bob", "unseal")
+
+    assert "n2 needs 1 more share" in output
+    assert "Repeat the revocations" in output
+    with pytest.raises(RefusedError, match="already initialized"):
+        hosts.ceremony.client(hosts.servers[1], Secret("none")).write(
+            "sys/init", {"secret_shares": 1, "secret_threshold": 1}
+        )
 
 
 def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):

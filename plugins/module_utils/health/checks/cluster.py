@@ -13,6 +13,7 @@ from ...node.members import (
     members_without_data,
     removed_members,
     standby_problems,
+    waits_to_join,
 )
 from ...node.takeover import Cause
 from ...raft import BEHIND
@@ -270,10 +271,14 @@ def _new_host_findings(states: Mapping[str, NodeState], members: Mapping[str, Me
         joining = running and (not member.responds or member.initialized)
         if states[name].get("has_raft_data") is not False or joining:
             continue
-        if has_leader:
+        has_cluster = any(state.get("has_raft_data") for state in states.values())
+        if has_cluster and waits_to_join(states[name]):
+            message = f"{name} has not joined yet. Run egi.secrets.operate.unseal, which starts it when a node is active."
+            findings[name] = SEALED.found(message, name)
+        elif has_leader:
             message = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
             findings[name] = NO_MEMBER.found(message, name)
-        elif not any(state.get("has_raft_data") for state in states.values()):
+        elif not has_cluster:
             message = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
             findings[name] = NOT_INSTALLED.found(message, name)
         elif not running:

@@ -119,6 +119,12 @@ class Filesystem(TypedDict):
     free_inodes_percent: NotRequired[float]
 
 
+class TlsFile(TypedDict):
+    """The CA, the certificate or the key on a node's disk."""
+
+    mode: str
+
+
 class Damage(TypedDict):
     """Why the server cannot start, or cannot use its data."""
 
@@ -145,6 +151,7 @@ class NodeState(TypedDict):
     firewall_removed: NotRequired[bool]
     settings: NotRequired[Settings | None]
     deployed_with: NotRequired[str | None]
+    tls_files: NotRequired[list[TlsFile | None]]
     has_raft_data: NotRequired[bool | None]
     damage: NotRequired[Damage | None]
     write_problem: NotRequired[str]

@@ -135,6 +135,21 @@ def score(
     return new
 
 
+def without_other_clusters(outcomes: Mapping[str, ProbeResult]) -> dict[str, ProbeResult]:
+    """Return the results of test writes, in which a site fails if it rejects the token that another site has accepted.
+
+    A rejection normally proves that a site reaches the active node. But this site has another active node, for example
+    because somebody else has initialised its server.
+    """
+    accepted = any(outcome.kind is ProbeStatus.OK for outcome in outcomes.values())
+    return {
+        site: replace(outcome, kind=ProbeStatus.SITE_FAULT, why="it belongs to another cluster")
+        if accepted and outcome.kind is ProbeStatus.FORBIDDEN
+        else outcome
+        for site, outcome in outcomes.items()
+    }
+
+
 def _count_success(before: Score, rules: Rules, now: float) -> Score:
     oks = before.oks + 1
     if oks >= rules.rise and before.serving is not True:

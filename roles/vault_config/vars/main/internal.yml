@@ -22,8 +22,8 @@ __vault_config_no_issuer: >-
   vault_config_issuer is empty, so nobody can log in, and nothing was configured. To configure the service, set it in
   group_vars.
 __vault_config_sealed: >-
-  The cluster has no active node, so nothing was configured. Start stopped servers, and let the operators unseal the nodes
-  (egi.secrets.operate.unseal). Then run egi.secrets.site again.
+  The cluster has no active node, so nothing was configured. Let the operators unseal the nodes (egi.secrets.operate.unseal).
+  Then run egi.secrets.site again.
 
 # Which logins the members of VOs cannot use.
 __vault_config_vo_limits: >-

@@ -69,6 +69,12 @@ __vault_server_peer_addresses: >-
      + __vault_server_settings.kept_addresses | default([]) }}
 # Members of Raft whose disk is empty: see tasks/refuse-empty-disk.yml.
 __vault_server_empty_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).without_data }}"
+# Anybody can initialise a server without data until an active node answers it. So the role vault_cluster starts it, after the unseal.
+__vault_server_joins_later: >-
+  {{ vault_server_state.has_raft_data is false and not vault_server_members_changing | egi.secrets.boolean
+     and (__vault_server_follows_restore | default(false)
+          or groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_state', default={})
+             | egi.secrets.cluster_is_sealed) }}
 # Members of Raft that are not in the inventory.
 __vault_server_unlisted_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).unlisted }}"
 # Members in this node's autopilot gauges that may have been removed: see tasks/wait-for-members.yml.

@@ -143,3 +143,20 @@ def test_unlisted_healthy_members_and_empty_ones_may_have_been_removed():
     ]
 
     assert found == [["empty", "unlisted"], [], []]
+
+
+NEW, SEALED = {"has_raft_data": False, "server": None}, {"has_raft_data": True, "server": {"health": {"sealed": True}}}
+UNSEALED = {"has_raft_data": True, "server": {"health": {"sealed": False}}}
+
+
+@pytest.mark.parametrize(
+    ("states", "waits"),
+    [
+        ([NEW, NEW, NEW], False),  # a first installation checks all servers
+        ([SEALED, NEW, NEW], True),
+        ([SEALED | {"server": None}, None, NEW], True),
+        ([SEALED, UNSEALED, NEW], False),
+    ],
+)
+def test_a_new_server_waits_while_its_cluster_has_no_unsealed_node(states, waits):
+    assert decisions.cluster_is_sealed(states) is waits

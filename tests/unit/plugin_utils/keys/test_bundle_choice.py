@@ -171,7 +171,7 @@ def test_keys_that_cannot_be_archived_stay_and_only_an_unseal_continues(compare,
 def test_keys_replace_a_controllers_or_a_working_copy_only_with_proof(
     compare, tmp_path, monkeypatch, *, role, copy, host, options, own, on_node
 ):
-    monkeypatch.setattr(initialise, "observe_nodes", lambda _: [node_in_role("n1", role, threshold=2)])
+    monkeypatch.setattr(initialise, "observe_nodes", lambda *_: [node_in_role("n1", role, threshold=2)])
     file = tmp_path / "controller.json"
     bundles.write(file, NEW.render())
     bundles.archive(file, OLD)

@@ -95,6 +95,18 @@ WAITS = {
 }
 
 
+def test_the_status_advises_unseal_for_a_server_that_is_stopped_until_it_can_join() -> None:
+    host_reports = hosts()
+    host_reports[0]["state"] |= {"server": SEALED, "has_raft_data": True}
+    for host in host_reports[1:]:
+        host["state"] |= BARE | {"starts_at_boot": False, "tls_files": [{"mode": "0644"}] * 3}
+
+    found = problems(status_of(host_reports, REVOKED))
+
+    assert "vault-infn has not joined yet. Run egi.secrets.operate.unseal, which starts it" in found
+    assert "replace_site" not in found
+
+
 @pytest.mark.parametrize("change", [BARE, WAITS])
 def test_the_status_advises_replace_site_for_a_host_that_has_not_joined(change: dict[str, Any]) -> None:
     host_reports = hosts()

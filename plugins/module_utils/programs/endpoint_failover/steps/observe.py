@@ -38,6 +38,7 @@ def observe(checker: Checker, now: float) -> Generator[Effect, Any, None]:
     if rest and (checker.has_new_failure() or not checker.usable_sites()):
         # Only a comparison with the other sites shows whether one site is at fault, or the whole cluster.
         yield from checker.observe(rest, (), ping=ping)
+    checker.outcomes = {name: decide.without_other_clusters(outcomes) for name, outcomes in checker.outcomes.items()}
     if any(outcome.serves for _, outcome in checker.results()):
         memory.served_at = now
     elif now - memory.served_at > checker.settings.rules.view_ttl:

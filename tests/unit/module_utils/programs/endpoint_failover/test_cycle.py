@@ -551,6 +551,19 @@ def test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing(
     assert len(only(PublishView, effects)) <= 1  # the write that shows the refusal
 
 
+def test_a_server_that_somebody_else_has_initialised_gets_no_name(env: FakeEnvironment) -> None:
+    """It rejects the token with which the other sites commit the checker's writes."""
+    env.outcomes["ifca"] = FORBIDDEN
+    checker = env.checker()
+    env.pass_checks(checker, 20)
+    env.outcomes["infn"], env.views = DEAD, {"ifca": {"infn"}}
+
+    effects = env.pass_checks(checker, 20)
+
+    assert checker.view().status(NAME, "ifca") is SiteStatus.DOWN
+    assert "ifca" not in [update.site for update in only(SendUpdate, effects)]
+
+
 # --- fencing
 
 
