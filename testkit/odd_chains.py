@@ -75,6 +75,7 @@ CHAINS = {
     "critical dirName": Chain(middle="nameConstraints=critical,permitted;dirName:organisation", refusal="dirName"),
     "intermediate for clients": Chain(middle="extendedKeyUsage=clientAuth", refusal="must list serverAuth"),
     "any usage": Chain(node="extendedKeyUsage=anyExtendedKeyUsage", refusal="must list serverAuth"),
+    "critical Netscape type": Chain(node="nsCertType=critical,server", refusal="unknown critical extension"),
     "final dot": Chain(node=f"subjectAltName=DNS:{NAMES[0]}.,DNS:{NAMES[1]}.", refusal="without a final dot"),
     "wildcard": Chain(node="subjectAltName=DNS:*.bao.test"),
     "root with RSA 1024": Chain(root="-newkey rsa:1024", refusal="2048 bits or more"),

@@ -33,7 +33,7 @@ class ActionModule(Operation):
         if not settings:
             message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."
             return {"changed": False, "message": message}
-        names = parse(settings).names
+        names = parse(pointing.with_usable_urls(settings)).names
         wanted = {name.name: [settings["sites"][site]["address"] for site in name.candidates] for name in names}
         if options["addresses"] is not None:
             wanted = {name: [address] for name, address in options["addresses"].items()}

@@ -2,6 +2,8 @@
 
 import time
 from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+from urllib.parse import parse_qsl, quote, urlencode, urlsplit
 
 from ...module_utils.errors import DnsError
 from ...module_utils.programs.endpoint_failover.dns_lookup import lookup
@@ -63,3 +65,14 @@ def point(
             raise DnsError(f"Not all DNS servers have the new address of {', '.join(behind)}. Run this again.")
         time.sleep(0.2)
     return [name.name for name in wrong]
+
+
+def with_usable_urls(settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the checkers' settings without those parts of a DynDNS URL that a deployment refuses, for an emergency."""
+
+    def usable(dyndns: Mapping[str, Any]) -> dict[str, Any]:
+        url = urlsplit(dyndns["url"])
+        query = [pair for pair in parse_qsl(url.query, keep_blank_values=True) if pair[0] not in ("hostname", "myip")]
+        return {**dyndns, "url": url._replace(query=urlencode(query, quote_via=quote), fragment="").geturl()}
+
+    return {**settings, "names": [{**name, "dyndns": usable(name["dyndns"])} for name in settings["names"]]}

@@ -19,7 +19,8 @@ _REMEDIES = {  # by X509_V_ERR_* in x509_vfy.h
     19: _OTHER_IDENTIFIER,
     20: _OTHER_IDENTIFIER,
     25: "The `pathlen` of a CA does not allow so many intermediate CAs below it. Have it issued by another CA.",
-    26: "The certificate, and each CA with an extended key usage, must list serverAuth. Have it issued again.",
+    26: "The certificate, and each CA with an extended key usage, must list serverAuth. A key usage of the certificate must "
+    "list digitalSignature. Have it issued again.",
     47: _OUTSIDE_CONSTRAINTS,
     48: _OUTSIDE_CONSTRAINTS,
     HOSTNAME_MISMATCH: "Have it issued with all names, each without a final dot.",

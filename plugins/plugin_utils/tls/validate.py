@@ -166,7 +166,8 @@ def _go_defects(certs: Sequence[x509.Certificate], source: Pem) -> list[Defect]:
 
 
 def _go_defect(fault: str, source: Pem, *certs: x509.Certificate) -> Defect:
-    message = f"{source} has {fault} in {_subjects(certs[:1])}, which the server and `bao` refuse. Have it issued again."
+    remedy = "Have it issued again, or remove it from this file if the chain does not need it."
+    message = f"{source} has {fault} in {_subjects(certs[:1])}, which the server and `bao` refuse. {remedy}"
     return Defect(message, frozenset(map(_sha256, certs)))
 
 

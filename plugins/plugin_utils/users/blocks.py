@@ -21,6 +21,7 @@ from typing import Any
 
 from ...module_utils import values
 from ...module_utils.errors import NodeError, UserError
+from ..api.login import OPERATORS_AUTH
 from ..api.server import Server
 
 PLAYBOOK = "egi.secrets.operate.block_user"
@@ -90,8 +91,8 @@ def _has_namesakes(methods: Logins) -> bool:
 
 
 def is_case_sensitive(server: Server) -> bool:
-    """Return whether subjects that differ only in case are different users."""
-    return _has_namesakes(logins(server))
+    """Return whether subjects that differ only in case are different users. Newer auth methods can differ from theirs."""
+    return any(each.case_sensitive for each in logins(server).values() if each.path == OPERATORS_AUTH)
 
 
 def subject_of(server: Server, user: str, patterns: Sequence[str], *, urgent: bool = False) -> str:

@@ -117,7 +117,7 @@ def test_without_the_variable_subjects_are_case_sensitive_if_those_of_the_cluste
     copy_from_a_cluster_with(["jwt"])
     dns.call("block", user.subject.upper())
     only_the_namesake = (is_blocked(user.subject), is_blocked(user.subject.upper()))
-    copy_from_a_cluster_with([])
+    copy_from_a_cluster_with(["oidc"])  # only the auth method `jwt` counts
 
     assert (only_the_namesake, is_blocked(user.subject)) == ((False, True), True)
 

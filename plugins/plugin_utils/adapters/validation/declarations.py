@@ -25,7 +25,7 @@ def check_members(task: Operation) -> Findings:
 def check_declared_members(task: Operation) -> Findings:
     """Check the members and candidates, as far as that is possible without DNS."""
     hosts = {host["inventory_hostname"]: host for host in task.hosts()}
-    problems = inventory.problems(hosts, with_addresses=False)
+    problems = [*inventory.problems(hosts, with_addresses=False), *inventory.template_problems(hosts)]
     if _has_checkers(task):
         return Findings(problems + _candidate_problems(task))
     return Findings(problems, warnings=_candidate_problems(task))

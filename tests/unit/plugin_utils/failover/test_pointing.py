@@ -13,3 +13,11 @@ def test_check_mode_sends_no_update_and_waits_for_none(monkeypatch):
     moved = pointing.point(names, wanted, lambda *update: sent.append(update), check_mode=True)
 
     assert (moved, sent) == (["wrong.test"], [])
+
+
+def test_a_url_that_a_deployment_refuses_does_not_stop_a_restore():
+    settings = {"names": [{"dyndns": {"url": "https://dyndns.test/nic/update?hostname=x&system=a b&myip=#top"}}]}
+
+    (name,) = pointing.with_usable_urls(settings)["names"]
+
+    assert name["dyndns"]["url"] == "https://dyndns.test/nic/update?system=a%20b"
