@@ -190,8 +190,8 @@ def test_the_expansion_stops_at_one_mebibyte(put):
 
 
 def test_put_expands_earlier_lines_and_names_the_keys(put, capsys):
-    text = 'A=horse\nB=${A}/x\nC="${B:-y}"\nD=\'${A}\'\nE="\\${A}"\nA=secret://x:k\n'
-    assert put(text, force=True) == {"A": "secret://x:k", "B": "horse/x", "C": "horse/x", "D": "${A}", "E": "${A}"}
+    text = 'A=horse\nB=${A}/x\nC="${B:-y}"\nD=\'${A}\'\nE="\\${A}"\n'
+    assert put(text) == {"A": "horse", "B": "horse/x", "C": "horse/x", "D": "${A}", "E": "${A}"}
     assert capsys.readouterr().err == "Expanded the variables in 'B', 'C'\n"
 
 
@@ -229,3 +229,9 @@ def test_put_refuses_to_replace_a_variable_that_the_file_has_inserted(put, more,
 def test_put_accepts_arguments_that_outdate_nothing(put):
     assert put(BUILT, "PW=changethis", "URL=own")["URL"] == "own"
     assert put(BUILT, "URL=c", "PW=a", "LOGIN=b") == {"PW": "a", "LOGIN": "b", "URL": "c"}
+    assert put("A=\nB=${A:-1}\nB=${B}2\nA=\nC=secret://x:k", force=True) == {"A": "", "B": "12", "C": "secret://x:k"}
+
+
+def test_put_refuses_a_later_line_that_replaces_an_inserted_variable(put):
+    with pytest.raises(ProblemError, match="would keep the file's value of 'PW', which a later line"):
+        put(f"{BUILT}PW=horse")

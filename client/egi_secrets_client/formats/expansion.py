@@ -47,10 +47,10 @@ class Part(NamedTuple):
 
 
 class Document(NamedTuple):
-    """The values in a file for `put`. `built_from` has the other keys whose values a .env file has inserted into a key."""
+    """The values in a file for `put`. `built_from` has each other key, and its value, that a .env file has used for a key."""
 
     values: Mapping[str, object]
-    built_from: Mapping[str, Collection[str]] = {}
+    built_from: Mapping[str, Collection[tuple[str, str]]] = {}
 
 
 class _Scope:
@@ -89,7 +89,7 @@ class _Scope:
 def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force: bool) -> Document:
     """Return the values for `put` and `patch`, which must not depend on this machine. Raises FormatError."""
     scope = _Scope({}, {*os.environ, *other_keys})
-    built_from: dict[str, set[str]] = {}
+    built_from: dict[str, set[tuple[str, str]]] = {}
     for entry in entries:
         for name, *_ in entry.variables:
             if not (value := scope.find(name)) or value.is_stored:
@@ -99,8 +99,9 @@ def for_storing(entries: Sequence[Entry], other_keys: Collection[str], *, force:
                     f"for `run --env-file`. {KEEP_TEXT}"
                 )
         text = filled(entry.text, (value.text for value in scope.values_in(entry)))
+        used = {each for name, *_ in entry.variables for each in ((name, scope.entries[name].text), *built_from[name])}
+        built_from[entry.key] = {each for each in used if each[0] != entry.key}
         scope.entries[entry.key] = Value(text, is_stored=bool(re.fullmatch(REFERENCE, entry.text)))
-        built_from[entry.key] = {each for name, *_ in entry.variables for each in (name, *built_from[name])} - {entry.key}
     last = {entry.key: entry for entry in entries}
     for key, entry in last.items():
         if not force and re.fullmatch(REFERENCE, scope.entries[key].text):

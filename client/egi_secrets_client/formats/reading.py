@@ -99,11 +99,12 @@ def _new_password() -> str:
 def _check_not_outdated(origins: Mapping[str, Document], secret: values.Values, later: Collection[str]) -> None:
     """Refuse a value that a .env file has built from a key which is then replaced. The keys in `later` get new values."""
     for key, document in origins.items():
-        changed = sorted(name for name in document.built_from.get(key, ()) if secret[name] != document.values[name])
+        changed = sorted({name for name, text in document.built_from.get(key, ()) if secret[name] != text})
         if changed and key not in later:
             raise ProblemError(
                 f"Nothing was stored, because {quoted_names([key])} would keep the file's value of {quoted_names(changed)}, "
-                "which another argument replaces. Move that line to a file for `run --env-file`, which builds it each time"
+                "which a later line or another argument replaces. Give each key once, or move the line that uses it to a "
+                "file for `run --env-file`, which builds the value each time"
             )
 
 
