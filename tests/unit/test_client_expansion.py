@@ -82,8 +82,8 @@ def test_other_dollar_signs_stay(value, expected):
 
 
 def test_an_entry_outranks_an_argument_which_outranks_the_environment():
-    result = for_run("A=${STAGE}\nEMPTY=entry", "B=${A} ${EMPTY} ${SET}\nA=later", arguments={"SET": "argument"})
-    assert result == {"A": "later", "EMPTY": "entry", "B": "dev entry argument"}
+    result = for_run("A=${STAGE}\nEMPTY=entry", "B=${A} ${EMPTY} ${SET}", arguments={"SET": "argument"})
+    assert result == {"A": "dev", "EMPTY": "entry", "B": "dev entry argument"}
 
 
 def test_an_empty_value_gets_the_default_as_in_a_shell():
@@ -156,6 +156,26 @@ def test_a_later_file_cannot_outdate_a_value_unless_it_repeats_the_line(base, la
     with pytest.raises(ProblemError, match=r"1.env: line ., key U: It is built from H, which 2.env changes. Repeat"):
         references(base, later)
     assert for_run(base, f"{later}\n{base.splitlines()[-1]}")
+
+
+@pytest.mark.parametrize(
+    ("later", "place", "remedy", "corrected"),
+    [
+        ("U=${H}\nH=prod", "2.env: line 1", "Move this line below line 2", "H=prod\nU=${H}?ssl"),
+        (
+            "H=prod\nU=${U}?ssl",
+            "1.env: line 2",
+            "Repeat this line in 2.env, below line 1, followed by the lines that extend it",
+            "H=prod\nU=${H}\nU=${U}?ssl",
+        ),
+        ("H=prod\nV=${U}", "1.env: line 2", "Repeat this line in 2.env, below line 1", "H=prod\nU=${H}?ssl\nV=${U}"),
+    ],
+)
+def test_the_remedy_names_the_line_that_has_inserted_the_old_value(later, place, remedy, corrected):
+    with pytest.raises(ProblemError) as refused:
+        references("H=staging\nU=${H}", later)
+    assert str(refused.value) == f"{place}, key U: It is built from H, which 2.env changes. {remedy}. Nothing was started"
+    assert for_run("H=staging\nU=${H}", corrected)["U"] == "prod?ssl"
 
 
 @pytest.mark.parametrize(

@@ -28,6 +28,7 @@ class Value(NamedTuple):
         references: those that it needs.
         parts: the other variables from which it was built, also indirectly.
         from_shell: the inherited variables that have affected it.
+        file: the number of the file that has set it, if any.
     """
 
     text: str
@@ -35,19 +36,25 @@ class Value(NamedTuple):
     references: frozenset[Wanted] = frozenset()
     parts: frozenset[Part] = frozenset()
     from_shell: frozenset[str] = frozenset()
+    file: int | None = None
 
 
 class Part(NamedTuple):
-    """A variable that an entry of the file number `file` has used, and what it has inserted."""
+    """A variable that `entry` of the file number `file` has used, also indirectly, and what it has inserted.
 
-    variable: Variable
+    `origin` is the number of the file that had set the variable, or else of the one that has inserted it.
+    """
+
     file: int
+    entry: Entry
+    variable: Variable
+    origin: int
     text: str
     references: frozenset[Wanted]
 
 
 class Document(NamedTuple):
-    """The values in a file for `put`. `built_from` has each other key, and its value, that a .env file has used for a key."""
+    """The values in a file for `put`. `built_from` has the names and values that a .env file has inserted into a key."""
 
     values: Mapping[str, object]
     built_from: Mapping[str, Collection[tuple[str, str]]] = {}
@@ -173,21 +180,29 @@ class EnvFiles:
     def _outdated(self, values: Mapping[str, Value]) -> Iterator[str]:
         """Yield a problem for each final value that was built from a variable which a later file changes."""
         last = {entry.key: (number, entry) for number, (_, entries) in enumerate(self._files) for entry in entries}
-        for key, (number, entry) in last.items():
-            for (name, default, _), file, *inserted in sorted(values[key].parts, key=lambda part: part.variable.name):
-                if name not in last or last[name][0] <= file:
+        for key, final in last.items():
+            parts = sorted(values[key].parts, key=lambda part: part.variable.name)
+            for file, entry, (name, default, _), origin, *inserted in parts:
+                number, change = last.get(name, (origin, entry))
+                if number <= origin or (number, change.line) < (file, entry.line):  # a line in between gets the problem
                     continue
                 if inserted != [values[name].text or default or "", values[name].references]:
-                    later = self._files[last[name][0]][0]
-                    problem = f"It is built from {name}, which {later} changes. Repeat this line at the end of {later}"
-                    yield f"{self._files[number][0]}: {entry.error(problem)}"
+                    later = self._files[number][0]
+                    remedy = "Move this line" if number == file else f"Repeat this line in {later},"
+                    rest = ", followed by the lines that extend it" * (final != (file, entry))
+                    problem = f"It is built from {name}, which {later} changes. {remedy} below line {change.line}{rest}"
+                    yield f"{self._files[file][0]}: {entry.error(problem)}"
 
 
 def _built(entry: Entry, file: int, values: Sequence[Value], stored: Mapping[Wanted, str]) -> Value:
     """Return the value of an entry, given those of its variables."""
-    used = {Part(variable, file, value.text, value.references) for variable, value in zip(entry.variables, values)}
-    parts = frozenset(part for part in used.union(*(each.parts for each in values)) if part.variable.name != entry.key)
-    value = Value("", parts=parts, from_shell=frozenset().union(*(each.from_shell for each in values)))
+    used = set()
+    for variable, each in zip(entry.variables, values):
+        used.add(Part(file, entry, variable, file if each.file is None else each.file, each.text, each.references))
+        # If this line extends its own variable, the earlier line is the one to repeat.
+        used |= {part if variable.name == entry.key else part._replace(file=file, entry=entry) for part in each.parts}
+    parts = frozenset(part for part in used if part.variable.name != entry.key)
+    value = Value("", parts=parts, from_shell=frozenset().union(*(each.from_shell for each in values)), file=file)
     if wanted := _reference_in(entry, values):
         return value._replace(text=stored.get(wanted, ""), is_stored=True, references=frozenset([wanted]))
     return value._replace(
