@@ -168,8 +168,10 @@ class EnvFiles:
         scope, problems = _Scope(outside, os.environ, is_unread=stored is None), []
         for number, (source, entries) in enumerate(self._files):
             for entry in entries:
+                # Without arguments, no secret can define the variables of a reference.
+                fallback = unset if arguments or not re.fullmatch(REFERENCE, entry.text) else None
                 try:
-                    scope.entries[entry.key] = _built(entry, number, scope.values_in(entry, unset), stored or {})
+                    scope.entries[entry.key] = _built(entry, number, scope.values_in(entry, fallback), stored or {})
                 except FormatError as error:
                     problems.append(f"{source}: {error}")
                     scope.entries[entry.key] = Value("?")  # so that the entries which use it report only their own errors

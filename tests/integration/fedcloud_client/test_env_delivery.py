@@ -111,7 +111,7 @@ def test_a_vm_reports_a_theft_and_gets_new_variables(user):
         ((*FOR_VM, "--allow-encrypted"), "A=secret://encrypted:k", "is encrypted"),
         (FOR_JOB, "A=secret://encrypted:k", "is encrypted"),
         *((each, "A=secret://a:k\nB=secret://dev/db:b", "no such secret. b not found") for each in (FOR_VM, FOR_JOB)),
-        (FOR_JOB, "A=secret://${UNSET}/db:k", "Set UNSET"),
+        (FOR_JOB, "A=secret://${UNSET}/db:k", "UNSET is not set"),
         (FOR_JOB, "A=horse", "has no reference"),
     ],
     ids=lambda each: ascii(each)[:30],
