@@ -72,6 +72,7 @@ def test_the_expansion_is_that_of_bash_and_python_dotenv_where_they_agree(text):
         (r'"\$${A}"', "$1"),
         ("$$2y$$05$$abc", "$$2y$$05$$abc"),
         ("${A:?no}${STAGE:?}", "1dev"),
+        ("${A:?set $STAGE first}", "1"),
         ("vos://cadc.nrc.ca~vault/ada", "vos://cadc.nrc.ca~vault/ada"),
         ("pa$$word$1$_$", "pa$$word$1$_$"),
         (r'"${UNSET:-a\tb$c}"', "a\tb$c"),
@@ -95,7 +96,7 @@ def test_an_empty_value_gets_the_default_as_in_a_shell():
     [
         *(
             (f"${{{form}}}", "Write a variable as")
-            for form in ("A-horse", "A?horse", "A:+horse", "A:-${A}horse", "", "1", "a.b")
+            for form in ("A-horse", "A?horse", "A:+horse", "A:-${A}horse", "A:?${A}horse", "", "1", "a.b")
         ),
         ("${A:-horse", "Write a variable as"),
         ("horse$${A}", "put the value in single quotes. For a dollar sign before a variable"),

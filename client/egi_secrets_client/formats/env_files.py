@@ -120,11 +120,11 @@ def _with_value(entry: Entry, value: str, pattern: str) -> Entry:
     without_braces: list[str] = []
 
     def replace(match: re.Match[str]) -> str:
-        if match["other_form"]:
+        if match["other_form"] or "${" in (match["demand"] or ""):
             raise entry.error(DOUBLED_DOLLAR if match[0] == "$${" else OTHER_FORM)
         if match["name"]:
-            default, demand = (text and re.sub(pattern, replace, text) for text in match.group("default", "demand"))
-            variables.append(Variable(match["name"], default, demand))
+            default = match["default"] and re.sub(pattern, replace, match["default"])
+            variables.append(Variable(match["name"], default, match["demand"]))
             return HOLE
         if match["without_braces"]:
             without_braces.append(match["without_braces"])
