@@ -64,12 +64,12 @@ def check_losses(old: Values, new: Values, passphrase: str | None, named: Collec
 
 def warn_of_old_values(old: Values, new: Values) -> None:
     """Name the keys that still contain a replaced value, as a URL contains a password. Both secrets are in plain text."""
-    pairs = list(_pairs(old, new))
-    kept = [(name, as_text(after)) for name, before, after in pairs if before == after]
-    for name, before, after in pairs:
+    texts = [(name, as_text(value)) for name, value, _ in _pairs(new, new)]
+    for name, before, after in _pairs(old, new):
         if not isinstance(before, str) or re.fullmatch(COMMON_VALUE, before) or after in (..., before):
             continue
-        if keys := [key for key, text in kept if before in text]:
+        longer = after if isinstance(after, str) and before in after else ""  # such as app2, which replaces app
+        if keys := [key for key, text in texts if key != name and before in text.replace(longer, "")]:
             warn(
                 f"The old value of {name!r} is still in {quoted_names(keys)}. Change that too, or let `run --env-file` "
                 "build it from a reference"

@@ -271,7 +271,13 @@ def test_import_has_the_rule_of_put_for_numbers(user):
 
 
 @pytest.mark.parametrize(
-    "change", ["patch a PW=horse N=2", "patch a PW=horse -e phrase", "put a PW=horse URL=pg://u:changethis@h N=2 M=1"]
+    "change",
+    [
+        "patch a PW=horse N=2",
+        "patch a PW=horse -e phrase",
+        "put a PW=horse URL=pg://u:changethis@h N=2 M=1",
+        "patch a PW=horse URL=pg://u:changethis@other",
+    ],
 )
 def test_a_change_names_the_keys_that_still_contain_the_old_value(quick_user, change):
     passphrase = ["-e", "phrase"] * ("-e" in change)
@@ -283,6 +289,8 @@ def test_a_change_names_the_keys_that_still_contain_the_old_value(quick_user, ch
     assert "The old value of 'PW' is still in 'URL'." in result.stderr
     assert quick_user.runs("get", "a", "PW", *["-d", "phrase"] * bool(passphrase)) == "horse"
     assert quick_user.tries("patch", "a", "PW=staple", "URL=pg://u:staple@h", *passphrase).stderr == ""
+    assert quick_user.tries("patch", "a", "PW=staple2", "URL=pg://u:staple2@h", *passphrase).stderr == ""
+    assert "still in 'NEW'." in quick_user.tries("patch", "a", "PW=new", "URL=none", "NEW=u:staple2", *passphrase).stderr
 
 
 @pytest.mark.parametrize("command", ["put", "patch"])
