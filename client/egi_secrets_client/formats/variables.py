@@ -154,8 +154,10 @@ def assignments(place: Place, secret: Values, *, no_prefix: bool) -> str:
 def references(place: Place, keys: Sequence[str]) -> str:
     """Return a file for `run --env-file` that sets a variable for each key."""
     _check_names(place, keys, "Rename the key, or write its line yourself")
-    is_plain = re.fullmatch(r"[\w./@-]+", place.path, re.ASCII)  # without quotes, the user can insert ${STAGE}
-    return "".join(f"{key}={(str if is_plain else _quoted)(f'{place}:{key}')}\n" for key in keys)
+    is_plain = re.fullmatch(r"[\w./@-]+", place.path, re.ASCII)
+    texts = {key: f"{place}:{key}" for key in keys}
+    # In single quotes, the user could not insert ${STAGE}.
+    return "".join(f"{key}={text if is_plain else _quoted(text, prefer_double=True)}\n" for key, text in texts.items())
 
 
 def _check_names(place: Place, keys: Iterable[str], advice: str) -> None:
@@ -167,12 +169,12 @@ def _check_names(place: Place, keys: Iterable[str], advice: str) -> None:
             )
 
 
-def _quoted(value: str) -> str:
+def _quoted(value: str, *, prefer_double: bool = False) -> str:
     """Quote a value so that nothing in it is expanded.
 
     dotenv libraries cannot join quoted parts, so a value with an apostrophe gets double quotes if a shell leaves it alone
     there. Otherwise only the apostrophe gets them, because systemd stops recognising quotes after an unquoted backslash.
     """
-    if "'" in value and not re.search(r"[$`\\!]", value):
+    if ("'" in value or prefer_double) and not re.search(r"[$`\\!]", value):
         return '"' + value.replace('"', '\\"') + '"'
     return "'" + value.replace("'", "'\"'\"'") + "'"

@@ -126,10 +126,11 @@ def test_a_generated_file_gives_the_stored_variables(member, started, path, opti
     assert "'" in path or Path("app.env").read_text() == f"A={start}{path}:A\nb_2={start}{path}:b_2\n"
 
 
-def test_a_variable_can_be_inserted_into_a_generated_file(quick_user, started):
-    quick_user.store("staging/db", {"A": "staging"})
-    quick_user.store("prod/db", {"A": "prod"})
-    Path("app.env").write_text(quick_user.runs("get", "staging/db", "-f", "references").replace("staging", "${STAGE}"))
+@pytest.mark.parametrize("name", ["db", "a+b"])
+def test_a_variable_can_be_inserted_into_a_generated_file(quick_user, started, name):
+    quick_user.store(f"staging/{name}", {"A": "staging"})
+    quick_user.store(f"prod/{name}", {"A": "prod"})
+    Path("app.env").write_text(quick_user.runs("get", f"staging/{name}", "-f", "references").replace("staging", "${STAGE}"))
     Path("old.env").write_text("A='secret://${STAGE}/db:A'\n")  # as 2.2.0 wrote it
 
     quick_user.runs("run", "--env-file", "app.env", "--", "true", STAGE="prod")
