@@ -32,7 +32,7 @@ def parse_path(text: str, kind: Literal["secret", "folder", "listing"] = "secret
     if text.startswith(("secret://", "vo://")):
         raise UsageError(
             "A reference works only in the file of --env-file, and in `run NAME=REFERENCE`. Give the path alone, and for "
-            "the folder of a VO add --vo VO. For one key, write: get PATH KEY"
+            "the folder of a VO add --vo VO"
         )
     path = text.removesuffix("/") if kind == "listing" else text
     if "" in path.split("/"):

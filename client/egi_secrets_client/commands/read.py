@@ -108,7 +108,7 @@ def _check_options(key: str | None, output_format: str, *, no_prefix: bool, bina
 
 def _references(folder: Folder, path: SecretPath, key: str | None) -> str:
     if folder.login.is_locker:
-        raise UsageError("References do not work in a locker. Unset FEDCLOUD_LOCKER_TOKEN")
+        raise UsageError("-f references does not work in a locker. Unset FEDCLOUD_LOCKER_TOKEN")
     keys = [name for name in folder.read(path) if name != setting("vault_salt") and key in (None, name)]
     if not keys:
         raise ProblemError(f"{redacted(key or 'A key')} not found in {redacted(path)}")
