@@ -18,6 +18,7 @@ Options = Mapping[str, Optional[str]]  # setting name → value of its command-l
 # The kinds of credentials. Each is the name of its setting, if it has one.
 LOCKER, SERVICE_TOKEN, APPROLE, CACHED = "locker_token", "vault_token", "approle", "cached"
 MYTOKEN, AGENT, ACCESS_TOKEN = "mytoken", "oidc_agent_account", "oidc_access_token"
+IGNORED = "ignored_credential"  # in Options: a kind that the command does not use
 OTHER_USER_CLAIMS = ("voperson_id", "eduperson_unique_id")  # a service can identify its users by these instead of `sub`
 
 
@@ -103,6 +104,8 @@ def given_credentials(options: Options) -> list[Credential]:
     """
     found = []
     for kind in (LOCKER, SERVICE_TOKEN, APPROLE, MYTOKEN, AGENT, ACCESS_TOKEN):
+        if kind == options.get(IGNORED):
+            continue
         option = options.get(kind)
         places = {} if option is None else {f"--{kind.replace('_', '-')}": option}
         places |= _variable("VAULT_ROLE_ID") if kind == APPROLE else places_of(kind)

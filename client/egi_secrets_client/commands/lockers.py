@@ -12,7 +12,7 @@ from typing import Any
 import click
 
 from ..base.cached_logins import record_locker
-from ..base.credentials import Options, clean
+from ..base.credentials import IGNORED, LOCKER, Options, clean
 from ..base.durations import DURATION_HELP, seconds_in
 from ..base.lockers import DAY, new_locker
 from ..base.logins import Login, check_one_user, login_for_new_locker, subject_in
@@ -24,7 +24,7 @@ from ..formats.destination import destination
 from ..formats.variables import inherited_environment, referenced_values
 from ..store import encryption, refusals
 from .options import access_token_options, connect, env_file_option, format_option
-from .references import LOCKER_ENTRY, has_locker, locker_entry, read_secrets
+from .references import LOCKER_ENTRY, locker_entry, read_secrets
 
 MARGIN = 5  # seconds that may pass between looking up the login's TTL and creating the locker
 
@@ -91,11 +91,9 @@ def _entry_for(env_files: Sequence[str], options: Options) -> Values:
     from ..formats.expansion import EnvFiles
     from ..formats.input_files import read_env_files
 
-    if has_locker(options):
-        raise UsageError("--env-file needs your own login. Unset FEDCLOUD_LOCKER_TOKEN")
     if not (references := EnvFiles(read_env_files(env_files), inherited_environment()).references(runs_elsewhere=True)):
         raise ProblemError("The file of --env-file has no reference, so `run` needs no locker for it")
-    secrets = read_secrets(references, options)
+    secrets = read_secrets(references, {**options, IGNORED: LOCKER})
     if encrypted := [place.path for place, secret in secrets.items() if encryption.is_encrypted(secret)]:
         raise ProblemError(f"{redacted(encrypted[0])} is encrypted, so --env-file cannot pass it on. Store it without -e")
     return locker_entry(referenced_values(references, secrets))

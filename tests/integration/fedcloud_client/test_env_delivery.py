@@ -127,10 +127,11 @@ def test_a_mistake_is_found_before_a_token_exists(user, command, line, advice):
     assert ("update", "auth/token/create") not in requests
 
 
-@pytest.mark.parametrize(("command", "advice"), [(FOR_VM, "login of a person"), (FOR_JOB, "needs your own login")])
-def test_a_locker_cannot_pass_a_file_on(user, command, advice):
+def test_a_locker_is_refused_for_a_vm_and_ignored_for_a_new_locker(user, started):
     locker = user.locker()
-    assert advice in user.tries(*command, **locker).stderr
+    assert "login of a person" in user.tries(*FOR_VM, **locker).stderr
+    user.runs(*RUN, FEDCLOUD_LOCKER_TOKEN=user.runs(*FOR_JOB, **locker).strip())
+    assert started == [EXPECTED]
     assert user.look_up(*locker.values())["num_uses"] == 10
 
 
