@@ -194,6 +194,14 @@ def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path, fo
     assert ("#cloud-config" in data) == bool(form), "its lists would replace those of the image"
 
 
+def test_a_running_service_is_restarted_also_with_own_user_data(service: Configured, tmp_path: Path) -> None:
+    (tmp_path / "own").write_text("#cloud-config\npackages: [postgresql]\n")
+
+    data = user_data(service, "app/db", "--service", "app", "--cloud-config", str(tmp_path / "own"))
+
+    assert "systemctl restart --no-block app.service" in data
+
+
 def test_the_users_own_user_data_is_included(service: Configured, tmp_path: Path) -> None:
     own = "#cloud-config\npackages: [postgresql]  # für die Datenbank\n"
     (tmp_path / "own").write_text(own)

@@ -132,7 +132,7 @@ def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, co
     rest += 'touch "$0.done"\nsystemctl daemon-reload\nsystemctl start --no-block egi-secrets.service\n'
     boothook += packed(rest) if compress else rest
     # A service of the image may have started before the boothook.
-    start = f"#!/bin/sh\nsystemctl daemon-reload\nsystemctl {'start' if own else 'restart'} --no-block {' '.join(units)}\n"
+    start = f"#!/bin/sh\nsystemctl daemon-reload\nsystemctl restart --no-block {' '.join(units)}\n"
     parts = {"egi-secrets": boothook, "00-egi-secrets": WAIT} | ({"zz-egi-secrets": start} if units else {})
     archive = MIMEMultipart(boundary=os.urandom(6).hex(), policy=HTTP.clone(linesep="\n"))
     forms: list[Message] = [MIMEText(own, policy=archive.policy)]
