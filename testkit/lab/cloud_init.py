@@ -38,15 +38,18 @@ def install(lab: Lab, vm: str = VM) -> None:
     lab.ssh(vm, "apt-get update -qq && apt-get install -qq --yes --no-install-recommends cloud-init > /dev/null")
 
 
-def first_boot(lab: Lab, user_data: str, vm: str = VM) -> str:
-    """Boot the VM with this user data. Return the state of the application."""
+def first_boot(lab: Lab, user_data: str, vm: str = VM, *, start: bool = True) -> str:
+    """Boot the VM with this user data. Return the state of the application. Without `start`, the user data must start it."""
     lab.ssh(vm, SEED, stdin=user_data)
     lab.reboot(vm)
     lab.ssh(vm, "cloud-init status --wait", check=False)
 
-    def settled() -> bool:
-        return lab.ssh(vm, "systemctl is-active egi-secrets", check=False).strip() in ("active", "failed")
+    def settled(unit: str) -> bool:
+        return lab.ssh(vm, f"systemctl is-active {unit}", check=False).strip() in ("active", "failed")
 
-    wait_for(settled, 120, "the unit to end")
-    lab.ssh(vm, "systemctl start app", check=False)
+    wait_for(lambda: settled("egi-secrets"), 120, "the unit to end")
+    if start:
+        lab.ssh(vm, "systemctl start app", check=False)
+    else:
+        wait_for(lambda: settled("app"), 60, "the user data to start the application")
     return lab.ssh(vm, "systemctl is-active app", check=False).strip()

@@ -203,7 +203,7 @@ def test_one_env_file_gives_a_laptop_a_job_and_a_vm_the_same_variables(lab: Lab,
     install(lab, vm)
     lab.ssh(vm, IMAGE, stdin=APP)
 
-    assert first_boot(lab, data, vm) == "active"
+    assert first_boot(lab, data, vm, start=False) == "active"
 
     outputs = [
         laptop(GUIDE.section("4. Share secrets with your team").block("--env-file")),
