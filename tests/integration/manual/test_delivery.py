@@ -32,6 +32,7 @@ def test_an_orchestrator_creates_user_data_and_waits_until_it_is_opened(service,
 
     assert output_of(f'{CREATE}echo "$VAULT_SECRET_ID"', tmp_path, variables) == "\n", "the shell does not keep the login"
 
+    assert (tmp_path / "user-data").read_text().startswith("#cloud-config\n"), "for the Infrastructure Manager"
     vm = Vm(tmp_path / "vm", (tmp_path / "user-data").read_text())
     assert (vm.start()[0], vm.secrets) == (0, {"app/key": PASSWORD})
     assert output_of(typed(Page("docs/vm-secrets.md").block("--wait")), tmp_path, variables) == "app: opened\n"
