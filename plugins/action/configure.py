@@ -226,8 +226,6 @@ class ActionModule(Operation):
             result.plan.waits
         )  # the checks would expect logins that are not written, and accept a policy that has drifted
         accessor = "" if waits else accessor
-        if waits and not self.check_mode:
-            users_path.stop_expecting(server, result.plan.removed)
         lost, accepted = users_path.record(
             server, declaration, recorded_mounts, accessor, check_mode=self.check_mode or waits
         )

@@ -8,7 +8,7 @@ from ...module_utils.common.polling import retry
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError
 from ..api.server import Server
 from ..api.transport import Secret
-from . import access, backups, budgets, guards, mounts, operator_tokens, owed, planner, report, waiting
+from . import access, backups, budgets, guards, mounts, operator_tokens, owed, planner, report, users_path, waiting
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
@@ -158,6 +158,8 @@ class Run:
         ledgers.write(
             self.server, stored, plans.without_removed(managed, applied), _hashes(whole, stored.hashes), fingerprints
         )
+        if writer.failed or plan.waits:  # the caller records the expected configuration only after a complete run
+            users_path.stop_expecting(self.server, applied.removed)
         if writer.failed:
             raise ReconcileError("\n".join([*report.problems(applied), *planned.problems]))
         unchanged = self._read_back([step.declared for step in written if step.declared and step.ident.kind not in INNER])

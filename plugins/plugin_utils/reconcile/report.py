@@ -43,49 +43,46 @@ def kept_objects(plan: Plan) -> list[str]:
 def problems(plan: Plan) -> list[str]:
     """Return the messages about the unwritten objects: each cause with its remedy, and then what waits because of it."""
     found = _messages(plan, Why.CONFLICT)
-    waiting = {ident for ident, reason in plan.unwritten.items() if reason.why in (Why.WAITS, Why.NO_BACKUP)}
-    rights = [step for step in plan.withheld if plan.waits and _leaves_a_right(step, waiting)]
-    if waiting or rights:
+    waiting = _having(plan, Why.WAITS, Why.NO_BACKUP, Why.POSTPONED)
+    rights = [step for step in plan.withheld if _leaves_a_right(step, waiting, _having(plan, Why.CONFLICT))]
+    if plan.waits and (waiting or rights):
         cause = "the conflict is resolved" if found else "there is a backup"
         found.append(f"Until {cause}, a run only removes operators, roles, and the users or clients of roles.")
-        if emptied := sorted(plan.removed & plan.unwritten.keys()):
-            found.append(f"These roles have lost all their users, and are deleted until then: {_names(emptied)}.")
-        if rights:
-            found.append(
-                f"These changes wait, so any right that they remove is still in effect: {_listed(rights)}. If that is "
-                "urgent, run egi.secrets.operate.block_user: docs/runbooks/block-user.md."
-            )
-        if others := sorted(waiting - {step.ident for step in rights}):
-            found.append(f"The changes of these objects wait: {_names(others)}.")
     if refused := _messages(plan, Why.REFUSED):
-        left = [step for step in plan.withheld if plan.unwritten[step.ident].why is Why.POSTPONED]
         found += [f"The server refused {len(refused)} of the changes:", *refused[:_MAX_LISTED]]
-        found += [f"Postponed because of that ({len(left)}): {_listed(left[:_MAX_LISTED])}."] if left else []
+        found.append("No secret was deleted. Correct the inventory, and run this again.")
+    if emptied := sorted(plan.removed & plan.unwritten.keys()):
+        found.append(f"These roles have lost all their users, and are deleted until then: {_names(emptied)}.")
+    if rights:
+        changes = ", ".join(f"{step.action} {step.ident}" for step in rights)
         found.append(
-            "Changes that are not named here were applied, and no secret was deleted. "
-            "Correct the inventory, and run this again."
+            f"These changes wait, so any right that they remove is still in effect: {changes}. If that is urgent, run "
+            "egi.secrets.operate.block_user: docs/runbooks/block-user.md."
         )
+    if others := sorted(waiting - {step.ident for step in rights}):
+        found.append(f"The changes of these objects wait: {_names(others)}.")
     return found + _messages(plan, Why.SKIPPED)
+
+
+def _having(plan: Plan, *whys: Why) -> set[Ident]:
+    return {ident for ident, reason in plan.unwritten.items() if reason.why in whys}
 
 
 def _messages(plan: Plan, why: Why) -> list[str]:
     return [reason.message for _, reason in sorted(plan.unwritten.items()) if reason.why is why and reason.message]
 
 
-def _leaves_a_right(step: Step, waiting: Collection[Ident]) -> bool:
+def _leaves_a_right(step: Step, waiting: Collection[Ident], in_conflict: Collection[Ident]) -> bool:
     """A role loses its users although it waits or is in conflict, so only its other fields count."""
     fixed = {name for name, field in (step.declared.fields if step.declared else {}).items() if field.fixed}
     is_harmless = step.after and step.after.keys() <= narrowing.FIELDS | fixed
-    return (step.ident in waiting or step.ident.kind in LOGINS) and can_remove_a_right(step) and not is_harmless
+    stays = step.ident in waiting or (step.ident in in_conflict and step.ident.kind in LOGINS)
+    return stays and can_remove_a_right(step) and not is_harmless
 
 
 def _names(idents: Sequence[Ident]) -> str:
     more = len(idents[_MAX_LISTED:])
     return ", ".join(map(str, idents[:_MAX_LISTED])) + (f" and {more} more" if more else "")
-
-
-def _listed(steps: list[Step]) -> str:
-    return ", ".join(f"{step.action} {step.ident}" for step in steps)
 
 
 class _Dumper(yaml.SafeDumper):

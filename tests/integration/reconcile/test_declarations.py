@@ -80,7 +80,8 @@ def test_a_failed_write_holds_back_no_revocation_and_deletes_no_data(service):
         service.run(roles=[role("ci", "job", **JOB, **TOO_LONG)], **after)
 
     assert str(error.value) == Mentions("role:ci/job", "HTTP 400")
-    assert "remove quota:limit, remove policy:old, remove mount:data" in str(error.value)
+    assert str(error.value) == Mentions("still in effect: remove policy:old.")
+    assert "wait: mount:data, quota:limit" in str(error.value)
     assert (service.root.names("auth/ci/role"), service.root.names("identity/group/name")) == (["job"], [])
     assert set(service.root.names("sys/policies/acl")) & {"old", "unused"} == {"old"}
     assert "vos/b/" in service.root.read("sys/policies/acl/narrowed")["policy"]
@@ -95,7 +96,7 @@ def test_no_role_is_written_for_settings_that_were_refused(service):
     method = {"path": "moving", "type": "jwt", "settings": service.keys}
     service.converge(auth=[method], roles=[role("moving", "gone", **JOB)])
 
-    with pytest.raises(ReconcileError, match="create role:moving/new"):
+    with pytest.raises(ReconcileError, match="wait: role:moving/new"):
         service.run(
             auth=[method | {"settings": {"jwt_validation_pubkeys": ["no key"]}}], roles=[role("moving", "new", **JOB)]
         )

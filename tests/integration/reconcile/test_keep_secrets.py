@@ -161,7 +161,9 @@ def test_a_role_does_not_switch_its_policy_if_the_conversion_is_refused(service)
     service.run(before).succeeded()
 
     with mock.patch.object(write, "tune", side_effect=RefusedError("one", 400, [], "Refused.")):
-        assert service.run(after).refused() == Mentions("mount:apps: Refused", "update role:jwt/app")
+        assert service.run(after).refused().replace("\n", " ") == Mentions(
+            "mount:apps: Refused", "in effect: update role:jwt/app"
+        )
 
     found = service.client().read("auth/jwt/role/app")
     assert (found["token_policies"], found["bound_claims"]) == (["old"], {"a": ["1"]})
