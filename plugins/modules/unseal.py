@@ -102,6 +102,6 @@ to_start:
   returned: always
   type: list
   elements: str
-  version_added: 2.3.0
+  version_added: 3.0.0
 failures: {description: One message for each error., returned: on failure, type: list, elements: str}
 """
