@@ -2,7 +2,7 @@
 
 from typing import Any, ClassVar
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
+from ansible_collections.egi.secrets.plugins.module_utils.node import damage
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import preflight
@@ -32,7 +32,7 @@ class ActionModule(Operation):
             key_min_days=options["key_min_days"],
             max_clock_offset=options["max_clock_offset"],
             damaged=damage.by_node(states),
-            waiting=[name for name, state in states.items() if members.waits_to_join(state)],
+            hosts=states,
         )
         for warning in report.warnings:
             self.warn(warning)

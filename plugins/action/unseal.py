@@ -63,7 +63,7 @@ class ActionModule(Operation):
             selected=options["selected"],
             declared=declared_operators.by_name(self.optional_variable("vault_cluster_operators"), "name"),
             must_not_join=self._join_objections(options, states, roles),
-            waiting=[name for name, state in states.items() if members.waits_to_join(state)],
+            hosts=states,
             raft_members=members.raft_member_ids([members.Member.from_node_state(*each) for each in states.items()]),
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}

@@ -15,7 +15,7 @@ description:
     The next operator's run continues from there.
   - Anyone who can reach a sealed node can submit a share of another cluster. The task restarts such an unseal attempt.
   - If a node rejects a full set of shares, the task names the other key sets that the nodes and the controller have.
-  - If the clock of a node is more than an hour ahead of all other responding nodes, that node gets no shares. The other
+  - If the clock of a node is more than an hour ahead of all other known clocks, that node gets no shares. The other
     nodes get their shares, and the task then fails.
   - The same applies to a node without data that may still be a voter, if the role C(vault_server) has read the nodes.
     It also applies to a node with the data of a restore that other members have abandoned. If such a node is unsealed

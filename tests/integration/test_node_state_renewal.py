@@ -46,6 +46,12 @@ def test_a_new_read_renews_the_decisions(after):
     assert after(step("read-state")) == [None, True]
 
 
+def test_a_read_records_the_time_of_the_controller_once(after):
+    since = {"assert": {"that": "0 < now().timestamp() - vault_server_state.controller_time < 600"}}
+    before = {"assert": {"that": "vault_server_state.controller_time < later"}}
+    after({"block": [step("read-state"), {"set_fact": {"later": "{{ now().timestamp() }}"}}, since, before]})
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("task", "host"),

@@ -1,17 +1,21 @@
 """The state of the nodes and the active node, as their APIs report them."""
 
 import time
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
+from typing import Any
 from urllib.parse import urlsplit
 
 from ...module_utils.common.quorum import is_majority
 from ...module_utils.errors import NoLeaderError, SecretsError, UnknownLeaderError, UnreachableError
+from ...module_utils.node.members import waits_to_join
 from ...module_utils.raft import ELECTION, NO_ACTIVE_NODE, TAKEOVER
 from ..waiting import Wait
 from .api import Api, Health, SealStatus, in_parallel
+
+Hosts = Mapping[str, Mapping[str, Any] | None]  # node → vault_server_state; None if this run has not read it
 
 _PAUSE = 0.2
 RESTART = 15.0  # seconds to wait for members that may be restarting
@@ -69,24 +73,30 @@ class NodeState:
         }
 
 
-def observe_nodes(apis: list[Api], waiting: Collection[str] = ()) -> list[NodeState]:
+def observe_nodes(apis: list[Api], hosts: Hosts | None = None) -> list[NodeState]:
     """Return the state of all nodes, read in parallel. If a node does not respond, its role is `unreachable`.
 
     Args:
         apis: APIs of the nodes.
-        waiting: the nodes whose server is stopped until it can join. If there is a cluster, they count as `uninitialised`.
+        hosts: what SSH has read. If there is a cluster, a server that is stopped until it can join is `uninitialised`.
     """
     states = [
         NodeState(api.node.name, "unreachable", None, str(state)) if isinstance(state, SecretsError) else state
         for api, state in zip(apis, in_parallel(apis, _observe_node), strict=True)
     ]
     has_cluster = any(state.initialized for state in states)
+    waiting = {name: host for name, host in (hosts or {}).items() if host and waits_to_join(host)}
     return [
-        NodeState(state.name, "uninitialised", _NO_DATA, waits=True)
+        NodeState(state.name, "uninitialised", _NO_DATA, second=_clock_of(waiting[state.name]), waits=True)
         if has_cluster and state.status is None and state.name in waiting
         else state
         for state in states
     ]
+
+
+def _clock_of(host: Mapping[str, Any]) -> int:
+    """Return the time that SSH has read on a host, plus the time that has passed since. 0 if that is not known."""
+    return int(host["time"] + time.time() - host["controller_time"]) if "controller_time" in host else 0
 
 
 def _observe_node(api: Api) -> NodeState:

@@ -22,7 +22,6 @@ from ...module_utils.errors import (
     RefusedError,
     UnreachableError,
 )
-from ...module_utils.node.members import waits_to_join
 from ..api.api import Api
 from ..api.nodes import NodeState, observe_nodes
 from . import abandoned_data, bundle_choice, node_holders, other_keys, rekey_progress, stored_numbers
@@ -265,7 +264,7 @@ def run(
     for node, text in node_bundles.items():
         if text.strip():
             copies[node] = bundles.parse(text, f"on {node}")
-    states = observe_nodes(apis, [name for name, state in (hosts or {}).items() if waits_to_join(state)])
+    states = observe_nodes(apis, hosts)
     messages = []
     found = None if copies else _find_interrupted_write(path, states)
     if found:

@@ -6,14 +6,14 @@ other members can still be unsealed.
 
 import datetime
 import time
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...module_utils.errors import PgpError, SecretKeyError, SecretsError
 from ...module_utils.health.checks.keys import spare_share
 from ...module_utils.node import damage
 from ..api.api import Api, Health, in_parallel
-from ..api.nodes import NodeState, mixed_products, observe_nodes, several_clusters
+from ..api.nodes import Hosts, NodeState, mixed_products, observe_nodes, several_clusters
 from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import EXTEND_KEY, VERSION_5_PROBLEM, PublicKey, load_public_key
 from .shares import NODE_PREFIX
@@ -22,6 +22,7 @@ from .shares import NODE_PREFIX
 # about one such interval.
 _CLOCK_PAUSE = 0.11
 _CLOCK_REQUESTS = 14
+_SSH_CLOCK_ERROR = 60  # seconds by which a clock that was read over SSH may be off
 
 
 @dataclass(frozen=True)
@@ -266,7 +267,7 @@ def run(
     key_min_days: float,
     max_clock_offset: float,
     damaged: Mapping[str, damage.Damage] | None = None,
-    waiting: Collection[str] = (),
+    hosts: Hosts | None = None,
 ) -> Report:
     """Check nodes, clocks, shares and keys. Changes nothing.
 
@@ -277,9 +278,10 @@ def run(
         key_min_days: days that a key must stay valid.
         max_clock_offset: largest accepted difference between two members' clocks, in seconds.
         damaged: node → why its server cannot start or use its data.
-        waiting: the nodes whose server is stopped until it can join.
+        hosts: what this run has read over SSH.
     """
-    states = observe_nodes(apis, waiting)
+    states = observe_nodes(apis, hosts)
+    waiting = {state.name: state.second - time.monotonic() for state in states if state.waits and state.second}
     damages = damage.messages(damaged or {}, {state.name: state.role for state in states})
     initialised = any(state.initialized for state in states)
     report = Report(initialized=initialised, states=states)
@@ -291,8 +293,10 @@ def run(
     tolerable = report.warnings if initialised else report.failures  # problems that must not keep other nodes sealed
     up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable" and not state.waits]
     if up:
-        judgement, _ = measure_clocks(up, max_clock_offset)
-        message = clock_problem(judgement, max_clock_offset)
+        judgement, offsets = measure_clocks(up, max_clock_offset)
+        offsets |= {name: Offset(each - _SSH_CLOCK_ERROR, each + _SSH_CLOCK_ERROR) for name, each in waiting.items()}
+        with_waiting = judge(offsets, max_clock_offset)
+        message = clock_problem(with_waiting if with_waiting.verdict == "beyond" else judgement, max_clock_offset)
         if message:
             tolerable.append(message)
     now = datetime.datetime.now(datetime.UTC)

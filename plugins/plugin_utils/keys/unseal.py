@@ -36,7 +36,7 @@ from ...module_utils.errors import (
 )
 from ...module_utils.node import damage, missing_key
 from ..api.api import Api, SealStatus, in_parallel
-from ..api.nodes import NodeState, mixed_products, observe_nodes, several_clusters
+from ..api.nodes import Hosts, NodeState, mixed_products, observe_nodes, several_clusters
 from ..api.transport import Secret
 from ..waiting import Wait
 from . import stored_numbers
@@ -66,7 +66,7 @@ def run(
     other_sets: OtherSets | None = None,
     selected: bool = False,
     declared: Collection[str] = (),
-    waiting: Collection[str] = (),
+    hosts: Hosts | None = None,
     raft_members: Collection[str] = (),
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
@@ -87,14 +87,14 @@ def run(
         other_sets: other keys of this cluster. They are named if a node rejects a full set of shares.
         selected: an operator has selected the keys of `bundle`, so an unseal attempt may still have shares of other keys.
         declared: the operators of the inventory.
-        waiting: the nodes whose server is stopped until it can join. The caller starts them if a node is active afterwards.
+        hosts: what this run has read over SSH. The caller starts the servers that wait, if a node is active afterwards.
         raft_members: the members according to the active node, if they are known. Another node with data gets no share.
 
     Raises:
         CeremonyError: no node is initialised, or none responds.
         PgpError: there are secret keys for shares, but none of the shares could be decrypted.
     """
-    states = observe_nodes(apis, waiting)
+    states = observe_nodes(apis, hosts)
     refused = damage.messages(damaged or {}, {state.name: state.role for state in states})
     _check_states(states, list(refused.values()))
     shares = OperatorShares(bundle.keys, homes)
@@ -117,7 +117,7 @@ def run(
         results[name].failures.append(f"No share was sent to {name}. {why}")
         results[name].refused = True
     pending = [state for state in states if state.status is not None and state.status.sealed and state.name not in refused]
-    for state in [] if ignore_clocks else pending:
+    for state in [each for each in pending if not (ignore_clocks or each.waits)]:
         if why := clock_guard.objection(state.second, {each.name: each.second for each in states if each is not state}):
             results[state.name].failures.append(f"No share was sent to {state.name}. {why}")
             results[state.name].refused = True
@@ -126,7 +126,7 @@ def run(
     elif pending:
         this_run.unseal()
     if not check_mode:
-        this_run.refresh(waiting)
+        this_run.refresh(hosts)
     return this_run.result(check_mode=check_mode)
 
 
@@ -203,7 +203,7 @@ class _Run:
                 f"({', '.join(self.shares.operators)})."
             )
 
-    def refresh(self, waiting: Collection[str]) -> None:
+    def refresh(self, hosts: Hosts | None) -> None:
         """Read the state of all nodes again. If a majority is unsealed, wait for an active node first."""
         unsealed = [api for api in self.apis if self._is_unsealed(api)]
         if is_majority(len(unsealed), len(self.apis)):
@@ -216,7 +216,7 @@ class _Run:
                     "members can reach each other on the cluster port (8201), and read their journals. If a site is being "
                     "replaced, the member that leaves may be the active node: run egi.secrets.operate.replace_site again."
                 )
-        for state in observe_nodes(self.apis, waiting):
+        for state in observe_nodes(self.apis, hosts):
             self.results[state.name].state = state
 
     def result(self, *, check_mode: bool) -> UnsealResult:

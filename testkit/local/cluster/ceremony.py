@@ -16,6 +16,8 @@ from testkit.pgp_homes import PgpHome
 from testkit.waiting import wait_for
 
 OPERATORS = ("alice", "bob", "carol")
+# vault_server_state of a node whose server is stopped until it can join.
+WAITING = {"has_raft_data": False, "tls_files": [{"mode": "0600"}], "running": False, "starts_at_boot": False}
 
 
 @dataclass

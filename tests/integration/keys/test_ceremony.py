@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Unreacha
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
 from testkit.authority import Authority
-from testkit.local.cluster.ceremony import Ceremony, wait_for_challenge
+from testkit.local.cluster.ceremony import WAITING, Ceremony, wait_for_challenge
 from testkit.local.configured import OPERATOR, Provider, declared
 from testkit.local.interrupt import interrupted
 from testkit.local.plugins import Result, run_plugin, start_plugin
@@ -186,6 +186,24 @@ def test_node_whose_clock_is_ahead_gets_no_share_without_ignore_clocks(ceremony:
     found = [ceremony.api(ceremony.cluster[name]).seal_status() for name in ("n2", "n3")]
     assert [(each.sealed, each.progress) for each in found] == [(False, 0), (True, 0)]
     assert not any(node["sealed"] for node in ceremony.unseal("alice", "bob", ignore_clocks=True).succeeded()["nodes"])
+
+
+@pytest.mark.parametrize("behind", [0, 86400])
+def test_the_clock_of_the_first_node_is_compared_with_hosts_whose_server_waits(ceremony: Ceremony, behind: int) -> None:
+    ceremony.init().succeeded()
+    first, *others = ceremony.cluster.servers
+    for server in others:
+        server.kill()
+    read = time.time() - 7200
+    state = WAITING | {"time": read - behind, "controller_time": read}
+    nodes = [first.argument, *(server.argument | {"vault_server_state": state} for server in others)]
+
+    warnings = ceremony.preflight(nodes=nodes).succeeded()["warnings"]
+    result = ceremony.unseal("alice", nodes=nodes)
+
+    assert any("The clock of n1" in warning for warning in warnings) == bool(behind)
+    assert ("an hour ahead of n2 and n3" in result.output) == bool(behind)
+    assert ceremony.api(first).seal_status().progress == (0 if behind else 1)
 
 
 def assert_next_run_unseals(ceremony: Ceremony, changes: int) -> None:

@@ -20,8 +20,10 @@ __vault_server_decisions: >-
        version=vault_version, binary=__vault_server_binary, tls=__vault_server_checked_tls | default(none))
      if vault_server_state | default(none) else {} }}
 # A task that fails or is skipped keeps the earlier state. Only hostvars has it, because the task's own name refers to itself.
+# With controller_time, a later task can calculate the host's current time.
 __vault_server_newest_state: >-
-  {{ _task.result.state | combine(__vault_server_still_valid | default({})) if 'state' in _task.result and _task.result is not failed
+  {{ _task.result.state | combine(__vault_server_still_valid | default({}), {'controller_time': now().timestamp()})
+     if 'state' in _task.result and _task.result is not failed
      else hostvars[inventory_hostname].vault_server_state | default(none) }}
 
 # Releases are installed side by side. The link `current` selects the one for the next start.
