@@ -74,7 +74,9 @@ class ActionModule(Operation):
             "active": outcome.active,
             "accepted_by": [node.state.name for node in outcome.nodes if node.has_accepted(bundle)],
             "blocked": [node.state.name for node in outcome.nodes if node.blocked],
-            "to_start": [node.state.name for node in outcome.nodes if node.state.waits and outcome.active],
+            "to_start": [
+                node.state.name for node in outcome.nodes if node.state.waits and outcome.active and not node.refused
+            ],
             "messages": outcome.messages,
             "diff": arguments.diff(before, after, "seal state"),
         }

@@ -107,7 +107,7 @@ def run(
     this_run.other_sets = other_sets or OtherSets()
     this_run.declared = declared
     this_run.is_guess = not selected and not any(state.role in ("active", "standby") for state in states)
-    refused = {**(withheld or {}), **refused}
+    refused = {**_doubts_about_active_node(states, bundle, hosts or {}, raft_members), **(withheld or {}), **refused}
     for name in [state.name for state in states if state.sealed and state.name in sealed_themselves]:
         results[name].blocked = name not in refused
         refused.setdefault(
@@ -148,7 +148,34 @@ def _refuse_outdated_threshold(bundle: Bundle, name: str, numbers: Numbers) -> N
         raise NodeError(name, f"{name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
 
 
-def _not_a_member_error(name: str) -> NodeError:
+def _doubts_about_active_node(
+    states: list[NodeState], bundle: Bundle, hosts: Hosts, raft_members: Collection[str]
+) -> dict[str, str]:
+    """Return node → why it gets no share, if the active node does not list the node that was initialised or restored."""
+    read = {name: host for name, host in hosts.items() if host}
+    for state in states:
+        host = read.get(state.name, {})
+        is_first = host.get("restore") or (state is states[0] and not bundle.root_token.revoked_at)
+        if is_first and state.sealed and host.get("has_raft_data") and raft_members and state.name not in raft_members:
+            new = [name for name, each in read.items() if each.get("has_raft_data") is False]
+            return dict.fromkeys(new, "It could join the wrong cluster.") | {
+                state.name: _two_clusters(state.name, raft_members)
+            }
+    return {}
+
+
+def _two_clusters(name: str, raft_members: Collection[str]) -> str:
+    others = " and ".join(sorted(raft_members))
+    return (
+        f"It has data, but is not in the cluster of {others}. If it has only just joined, run this again. Otherwise "
+        f"somebody else may have initialised {others}, or {name}. Find out which node has the users' secrets, and do not "
+        "delete anything until you know. Then stop the other server, and move its host to the group `spare`."
+    )
+
+
+def _not_a_member_error(name: str, raft_members: Collection[str]) -> NodeError:
+    if len(raft_members) == 1:  # the active node may be the one that somebody else has initialised
+        return NodeError(name, f"No share was sent to {name}. {_two_clusters(name, raft_members)}")
     return NodeError(
         name,
         f"No share was sent to {name}. It has data, but is not a member of the cluster: it was removed, or somebody else "
@@ -337,7 +364,7 @@ class _Run:
         node = self.results[api.node.name]
         joining = self._waits(api).ask(api.is_joining)
         if self.raft_members and not (joining or node.joining or api.node.name in self.raft_members):
-            raise _not_a_member_error(api.node.name)
+            raise _not_a_member_error(api.node.name, self.raft_members)
         node.joining = joining
         if joining and (why := self.must_not_join.get(api.node.name)):
             raise NodeError(api.node.name, f"No share was sent to {api.node.name}. {why}")

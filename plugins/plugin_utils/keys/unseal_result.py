@@ -21,7 +21,7 @@ class NodeResult:
         keys: the key set whose shares it received last. None: none.
         joining: whether it was seen without the cluster's data.
         blocked: whether it must be restarted first: it hangs in its join and has no data, or it has sealed itself.
-        refused: whether it gets no shares, because of its clock, its data or its damage, or because it has sealed itself.
+        refused: whether it gets no shares, for example because of its clock or its data. A server that waits stays stopped.
         rejected: whether it has rejected a full set of shares, and there are other key sets to try.
         holders: the other operators, who can supply the missing shares.
     """
