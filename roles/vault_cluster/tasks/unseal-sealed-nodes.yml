@@ -31,9 +31,9 @@
   when:
     - vault_cluster_init.bundle | length > 0
     - not __vault_cluster_view.all_unsealed
-  failed_when: vault_cluster_unseal is failed and not vault_cluster_unseal.blocked | default([])
+  failed_when: vault_cluster_unseal is failed and vault_cluster_unseal.failures is not defined  # a later task reports those
 
-# restore_cluster says this itself, with the time of the backup.
+# restore_cluster repeats this at its end, but a failure can stop it before that.
 - name: Say that the restored data is in use
   egi.secrets.show:
     msg: >-
@@ -42,7 +42,6 @@
   when:
     - vault_server_state.restore | default(none) is not none and not vault_server_state.restore.abandoned
     - __vault_cluster_node_sealed and vault_node_id in __vault_cluster_view.unsealed
-    - not __vault_cluster_in_restore | default(false)
 
 - name: Restart joining nodes that a wrong share has blocked
   ansible.builtin.include_tasks: restart-blocked.yml
@@ -53,6 +52,12 @@
 - name: Let the nodes join that have waited for an active node
   ansible.builtin.include_tasks: start-joining.yml
   when: vault_cluster_unseal.to_start | default([]) | length > 0 and not ansible_check_mode
+
+- name: Fail if a node could not be unsealed
+  ansible.builtin.fail:
+    msg: "{{ __vault_cluster_first_unseal.msg }}"
+  run_once: true
+  when: __vault_cluster_first_unseal.failures is defined and not __vault_cluster_first_unseal.blocked
 
 - name: Store the keys that a server has accepted, and end a restore
   ansible.builtin.include_tasks: after-unseal.yml

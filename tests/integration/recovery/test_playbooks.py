@@ -173,6 +173,25 @@ def test_a_server_that_will_join_starts_only_when_it_can_no_longer_be_initialise
         )
 
 
+def test_an_unseal_that_fails_for_one_node_still_warns_and_starts_the_waiting_server(ceremony, tmp_path):
+    ceremony.init().succeeded()
+    hosts = Hosts(ceremony, tmp_path)
+    first, waiting, damaged = hosts.servers
+    (first.directory / "etc/restore-in-progress").touch()
+    (damaged.directory / "raft/vault.db").write_bytes((first.directory / "raft/vault.db").read_bytes())  # without its log
+    try:
+        hosts.on_each_node("systemctl start openbao", "n1")
+        ceremony.unseal("alice", nodes=[first.argument]).succeeded()
+
+        output = hosts.play("bob", "unseal", code=2)
+
+        assert "No share was sent to n3" in output
+        assert "Repeat the revocations" in output
+        assert ceremony.api(waiting).health().role != "active"  # it responds
+    finally:
+        hosts.on_each_node("systemctl stop openbao")
+
+
 def test_wrong_keys_can_be_corrected_until_the_first_unseal(hosts):
     old, new = key_ids(hosts)
     configuration = (hosts.root / "n1/etc/server.hcl").read_bytes()
