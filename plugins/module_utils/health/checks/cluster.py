@@ -253,8 +253,12 @@ def _disk_findings(states: Mapping[str, NodeState], members: Sequence[Member]) -
         for name in members_without_data(members, empty)
     }
     serving = {member.name for member in members if member.responds and not member.sealed}
+    is_alone = any(member.active and member.autopilot and len(member.autopilot.nodes) == 1 for member in members)
     messages |= {
-        name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
+        name: f"{name} has data, but the active node is the only member of Raft. Somebody else may have initialised one of "
+        "the two. Delete nothing until you know which data is yours."
+        if is_alone
+        else f"{name} is not a member of Raft, but its disk has the data of a removed member. "
         f"{'If this lasts for a minute, run' if name in serving else 'Run'} "
         f"{command.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
         for name in removed_members(members, with_data)

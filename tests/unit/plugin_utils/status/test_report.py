@@ -89,6 +89,14 @@ def test_the_status_advises_wiping_a_removed_member_with_old_data(change: dict[s
     assert "wipe" not in problems(status_of(host_reports, REVOKED)), "a new host needs no wipe"
 
 
+def test_the_status_advises_no_wipe_while_the_active_node_is_the_only_member() -> None:
+    host_reports = hosts()
+    host_reports[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True}, "failure_tolerance": 0}
+    host_reports[1]["state"] |= {"has_raft_data": True, "server": SEALED}
+    found = problems(status_of(host_reports, REVOKED))
+    assert ("Delete nothing until" in found, "wipe" in found) == (True, False)
+
+
 WAITS = {
     "server": {"health": {"initialized": False, "sealed": True}, "leader": None, "autopilot": None},
     "has_raft_data": False,
