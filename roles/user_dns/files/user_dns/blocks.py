@@ -13,6 +13,7 @@ from pathlib import Path
 from urllib.parse import quote, unquote
 
 from .config import STATE, config
+from .markers import touched
 
 FOLDER = STATE / "blocked"  # these blocks hold for every spelling, and their names are in lower case
 EXACT = STATE / "blocked-exactly"  # blocks that were made while subjects were case-sensitive
@@ -22,7 +23,7 @@ CASE_SENSITIVE = STATE / "case-sensitive"  # exists if the cluster's subjects we
 
 def _is_case_sensitive() -> bool:
     declared = config().case_sensitive_subjects
-    return CASE_SENSITIVE.exists() if declared is None else declared
+    return touched(CASE_SENSITIVE) is not None if declared is None else declared
 
 
 def key(subject: str) -> str:
