@@ -32,8 +32,6 @@ def certificate_fault(cert: x509.Certificate) -> str:
     ):
         return "a key that is not P-256, P-384, P-521, Ed25519 or RSA"
     for extension in cert.extensions:
-        if extension.critical and isinstance(extension.value, x509.UnrecognizedExtension):
-            return f"the unknown critical extension {extension.oid.dotted_string}"
         if extension.critical and isinstance(constraints := extension.value, x509.NameConstraints):
             subtrees = [*(constraints.permitted_subtrees or ()), *(constraints.excluded_subtrees or ())]
             if not all(isinstance(each, _CONSTRAINTS) for each in subtrees):
@@ -42,7 +40,10 @@ def certificate_fault(cert: x509.Certificate) -> str:
 
 
 def signature_fault(cert: x509.Certificate, issuer: x509.Certificate) -> str:
-    """Return what keeps Go from accepting a valid signature."""
+    """Return what keeps Go from accepting a certificate that has a valid signature."""
+    for extension in cert.extensions:
+        if extension.critical and isinstance(extension.value, x509.UnrecognizedExtension):
+            return f"the unknown critical extension {extension.oid.dotted_string}"
     try:
         digest, key = cert.signature_hash_algorithm, issuer.public_key()
     except UnsupportedAlgorithm:
