@@ -1,6 +1,6 @@
 """A run that must wait opens nothing, for any two inventories. Real logins and requests give the answer.
 
-WAITING_CASES sets the number of cases, and WAITING_SEED their seed.
+WAITING_CASES sets the number of cases, and WAITING_SEED the first seed. The seed 18 moves a deny rule while its conversion waits.
 """
 
 import itertools
@@ -19,7 +19,7 @@ from testkit.local.servers import Cluster
 from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
-CASES, SEED = int(os.environ.get("WAITING_CASES", "6")), int(os.environ.get("WAITING_SEED", "0"))
+CASES, SEED = int(os.environ.get("WAITING_CASES", "6")), int(os.environ.get("WAITING_SEED", "13"))
 MOUNTS, SECRETS = ("apps", "prod"), ("admin", "db", "team/admin")
 USERS, POLICIES, ROLES = ("ada", "ben", "cleo"), ("p", "q", "r"), ("one", "two")
 PATTERNS = (*SECRETS, "*", "*", "*", "+/admin", "team/*", "ad*")
