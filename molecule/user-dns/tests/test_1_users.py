@@ -81,6 +81,8 @@ def test_the_web_ui_works_with_a_keyboard_on_a_phone_screen(lab: Lab, eve: User,
         press("2001:DB8:0::10", Keys.ENTER)
         browser.wait_for_text("The changes are saved")
         assert values(lab, fqdn, "AAAA") == {"2001:db8::10"}
+        assert browser.wait_for("#secret").text == first
+        browser.open(f"/hosts/{fqdn}")
         assert first not in driver.page_source
 
         reach("Create a new secret")

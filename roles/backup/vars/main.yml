@@ -34,7 +34,8 @@ __backup_hosts: "{{ (groups['vault'] + groups['backup'] | default([])) | unique 
 # In `always`, ansible_play_hosts is empty after a task with run_once has failed.
 __backup_running: >-
   {{ ansible_play_hosts
-     or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__backup_deployed', 'defined') | map(attribute='inventory_hostname') }}
+     or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__backup_deployed', 'defined')
+        | map(attribute='inventory_hostname') }}
 __backup_in_run: "{{ __backup_hosts | select('in', __backup_running) }}"
 __backup_members_in_run: "{{ groups['vault'] | select('in', ansible_play_hosts) }}"
 # Hosts that have not reported their keys in this run, and the installed files, from which the templates copy their entries.

@@ -1,6 +1,7 @@
 """A run that must wait opens nothing, for any two inventories. Real logins and requests give the answer.
 
-WAITING_CASES sets the number of cases, and WAITING_SEED the first seed. The seed 18 moves a deny rule while its conversion waits.
+WAITING_CASES sets the number of cases, and WAITING_SEED the first seed.
+The seed 18 moves a deny rule while its conversion waits.
 """
 
 import itertools
