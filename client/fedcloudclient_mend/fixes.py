@@ -70,6 +70,21 @@ def fix_encryption(helper: ModuleType) -> None:
     vars(helper)["encrypt_data"] = encrypt_data
 
 
+def fix_key_alphabet(helper: ModuleType) -> None:
+    """Give Fernet the same key in URL-safe Base64. Python 3.15 warns of a + or a /, and a later release will drop them.
+
+    Args:
+        helper: the module fedcloudclient.secret_helper.
+    """
+    original = helper.generate_derived_key
+
+    @wraps(original)
+    def generate_derived_key(salt: bytes, passphrase: str) -> bytes:
+        return bytes(original(salt, passphrase)).replace(b"+", b"-").replace(b"/", b"_")
+
+    vars(helper)["generate_derived_key"] = generate_derived_key
+
+
 def fix_binary_files(helper: ModuleType) -> None:
     """Make `get --binary-file --output-file` write its file.
 
@@ -123,7 +138,7 @@ def add_nodes(vault_auth: ModuleType) -> None:
 FIXES_BY_MODULE: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
     "fedcloudclient.exception": (fix_tracebacks,),
     "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
-    "fedcloudclient.secret_helper": (fix_encryption, fix_binary_files),
+    "fedcloudclient.secret_helper": (fix_encryption, fix_key_alphabet, fix_binary_files),
     "fedcloudclient.vault_auth": (add_nodes,),
 }
 

@@ -1,5 +1,7 @@
 """Python programs that import EGI's fedcloudclient in the environment of our client."""
 
+import base64
+import hashlib
 import json
 import subprocess
 import sys
@@ -55,6 +57,13 @@ def test_a_program_stores_an_encrypted_secret_with_a_mytoken_and_no_token_is_sav
 def test_the_self_test_fails_only_without_our_patches(python):
     assert json.loads(python("-m", "fedcloudclient_mend", quiet=True)) == {"version": "1.4.7", "faults": []}
     assert len(json.loads(python("-m", "fedcloudclient_mend", "--without-mends", code=1))["faults"]) == 4
+
+
+def test_a_derived_key_is_in_the_alphabet_that_fernet_decodes(python):
+    program = "from fedcloudclient.secret_helper import generate_derived_key as key; print(key(b'salt', 'phrase').decode())"
+    key = hashlib.pbkdf2_hmac("sha256", b"phrase", b"salt", 390_000)
+    assert base64.b64encode(key) != base64.urlsafe_b64encode(key)
+    assert python("-c", program).strip() == base64.urlsafe_b64encode(key).decode()
 
 
 def test_unrelated_python_programs_load_only_the_import_hook(python):
