@@ -39,11 +39,14 @@ def certificate_fault(cert: x509.Certificate) -> str:
     return ""
 
 
+def extension_fault(cert: x509.Certificate) -> str:
+    """Return what keeps Go from accepting a certificate in a chain, although a server can start with it."""
+    unknown = [each.oid for each in cert.extensions if each.critical and isinstance(each.value, x509.UnrecognizedExtension)]
+    return f"the unknown critical extension {unknown[0].dotted_string}" if unknown else ""
+
+
 def signature_fault(cert: x509.Certificate, issuer: x509.Certificate) -> str:
-    """Return what keeps Go from accepting a certificate that has a valid signature."""
-    for extension in cert.extensions:
-        if extension.critical and isinstance(extension.value, x509.UnrecognizedExtension):
-            return f"the unknown critical extension {extension.oid.dotted_string}"
+    """Return what keeps Go from accepting a valid signature."""
     try:
         digest, key = cert.signature_hash_algorithm, issuer.public_key()
     except UnsupportedAlgorithm:

@@ -115,7 +115,7 @@ def check(
     signature_defects = [
         _go_defect(fault, certificate, cert, issuer)
         for cert, issuer in itertools.pairwise(path)
-        if (fault := go_rules.signature_fault(cert, issuer))
+        if (fault := go_rules.extension_fault(cert) or go_rules.signature_fault(cert, issuer))
     ]
     problems = [
         *(
