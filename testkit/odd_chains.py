@@ -76,6 +76,8 @@ CHAINS = {
     "intermediate for clients": Chain(middle="extendedKeyUsage=clientAuth", refusal="must list serverAuth"),
     "any usage": Chain(node="extendedKeyUsage=anyExtendedKeyUsage", refusal="must list serverAuth"),
     "critical Netscape type": Chain(node="nsCertType=critical,server", refusal="unknown critical extension"),
+    "critical Netscape type of the root": Chain(root="nsCertType=critical,sslCA", refusal="unknown critical extension"),
+    "critical policy mappings": Chain(middle="policyMappings=critical,1.2.3.4:1.2.3.5"),
     "final dot": Chain(node=f"subjectAltName=DNS:{NAMES[0]}.,DNS:{NAMES[1]}.", refusal="without a final dot"),
     "wildcard": Chain(node="subjectAltName=DNS:*.bao.test"),
     "root with RSA 1024": Chain(root="-newkey rsa:1024", refusal="2048 bits or more"),

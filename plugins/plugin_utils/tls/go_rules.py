@@ -10,7 +10,7 @@ from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
-from cryptography.x509.oid import PublicKeyAlgorithmOID, SignatureAlgorithmOID
+from cryptography.x509.oid import ExtensionOID, PublicKeyAlgorithmOID, SignatureAlgorithmOID
 
 # Some public root CAs have the serial number 0, which all clients accept.
 warnings.filterwarnings("ignore", "Parsed a serial number which wasn't positive")
@@ -41,7 +41,8 @@ def certificate_fault(cert: x509.Certificate) -> str:
 
 def extension_fault(cert: x509.Certificate) -> str:
     """Return what keeps Go from accepting a certificate in a chain, although a server can start with it."""
-    unknown = [each.oid for each in cert.extensions if each.critical and isinstance(each.value, x509.UnrecognizedExtension)]
+    critical = (each for each in cert.extensions if each.critical and each.oid != ExtensionOID.POLICY_MAPPINGS)
+    unknown = [each.oid for each in critical if isinstance(each.value, x509.UnrecognizedExtension)]
     return f"the unknown critical extension {unknown[0].dotted_string}" if unknown else ""
 
 

@@ -117,6 +117,7 @@ def check(
         for cert, issuer in itertools.pairwise(path)
         if (fault := go_rules.extension_fault(cert) or go_rules.signature_fault(cert, issuer))
     ]
+    signature_defects += [_go_defect(fault, ca, root) for root in path[-1:] if (fault := go_rules.extension_fault(root))]
     problems = [
         *(
             list(_key_problems(leaf, private, certificate, key))
