@@ -1,9 +1,10 @@
 """Points the generic names at an address from the controller, when no failover checker is running."""
 
+import string
 import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
-from urllib.parse import parse_qsl, quote, urlencode, urlsplit
+from urllib.parse import quote, urlsplit
 
 from ...module_utils.errors import DnsError
 from ...module_utils.programs.endpoint_failover.dns_lookup import lookup
@@ -72,7 +73,7 @@ def with_usable_urls(settings: Mapping[str, Any]) -> dict[str, Any]:
 
     def usable(dyndns: Mapping[str, Any]) -> dict[str, Any]:
         url = urlsplit(dyndns["url"])
-        query = [pair for pair in parse_qsl(url.query, keep_blank_values=True) if pair[0] not in ("hostname", "myip")]
-        return {**dyndns, "url": url._replace(query=urlencode(query, quote_via=quote), fragment="").geturl()}
+        query = "&".join(pair for pair in url.query.split("&") if pair.partition("=")[0] not in ("hostname", "myip"))
+        return {**dyndns, "url": url._replace(query=quote(query, safe=string.punctuation), fragment="").geturl()}
 
     return {**settings, "names": [{**name, "dyndns": usable(name["dyndns"])} for name in settings["names"]]}

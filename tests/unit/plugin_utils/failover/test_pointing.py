@@ -16,8 +16,10 @@ def test_check_mode_sends_no_update_and_waits_for_none(monkeypatch):
 
 
 def test_a_url_that_a_deployment_refuses_does_not_stop_a_restore():
-    settings = {"names": [{"dyndns": {"url": "https://dyndns.test/nic/update?hostname=x&system=a b&myip=#top"}}]}
+    settings = {
+        "names": [{"dyndns": {"url": "https://dyndns.test/nic/update?hostname=x&system=a b&myip=&t=%FF;u&flag#top"}}]
+    }
 
     (name,) = pointing.with_usable_urls(settings)["names"]
 
-    assert name["dyndns"]["url"] == "https://dyndns.test/nic/update?system=a%20b"
+    assert name["dyndns"]["url"] == "https://dyndns.test/nic/update?system=a%20b&t=%FF;u&flag"
