@@ -148,11 +148,15 @@ def _may_serve_another_certificate(state: State, certificate: str | None) -> boo
 def cluster_is_sealed(states: Iterable[Mapping[str, Any] | None]) -> bool:
     """Return whether a node has data, and none is known to be unsealed. A new server could not join then.
 
+    An active node that is its only member does not count beside other data, because a stranger may have initialised it.
+
     Args:
         states: vault_server_state of each member; None if it was not read.
     """
     with_data = [state for state in states if state and state["has_raft_data"]]
-    return bool(with_data) and all(Member.from_node_state("", state).sealed for state in with_data)
+    members = [Member.from_node_state("", state) for state in with_data]
+    is_alone = any(member.active and member.autopilot and len(member.autopilot.nodes) == 1 for member in members)
+    return bool(members) and (all(member.sealed for member in members) or (is_alone and len(members) > 1))
 
 
 def doubtful_members(server: Mapping[str, Any] | None, *, members: Sequence[str], empty: Sequence[str]) -> list[str]:

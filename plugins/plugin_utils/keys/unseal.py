@@ -156,7 +156,8 @@ def _doubts_about_active_node(
     for state in states:
         host = read.get(state.name, {})
         is_first = host.get("restore") or (state is states[0] and not bundle.root_token.revoked_at)
-        if is_first and state.sealed and host.get("has_raft_data") and raft_members and state.name not in raft_members:
+        is_left_out = raft_members and state.name not in raft_members and state.role not in ("active", "standby")
+        if is_first and is_left_out and host.get("has_raft_data"):
             new = [name for name, each in read.items() if each.get("has_raft_data") is False]
             return dict.fromkeys(new, "It could join the wrong cluster.") | {
                 state.name: _two_clusters(state.name, raft_members)

@@ -67,6 +67,8 @@ def test_the_first_node_is_not_blamed_if_the_other_node_is_unsealed_before_it(ce
     assert "wipe" not in result.refused()
     assert ceremony.api(first).seal_status().progress == 0
     assert result["to_start"] == [], "n2 would join n3"
+    first.kill()
+    assert ceremony.unseal("alice", nodes=nodes)["to_start"] == [], "also while the first node is stopped"
 
 
 def test_a_node_with_other_numbers_is_named_before_any_node_is_unsealed(ceremony):

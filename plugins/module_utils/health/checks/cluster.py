@@ -255,8 +255,9 @@ def _disk_findings(states: Mapping[str, NodeState], members: Sequence[Member]) -
     serving = {member.name for member in members if member.responds and not member.sealed}
     is_alone = any(member.active and member.autopilot and len(member.autopilot.nodes) == 1 for member in members)
     messages |= {
-        name: f"{name} has data, but the active node is the only member of Raft. Somebody else may have initialised one of "
-        "the two. Delete nothing until you know which data is yours."
+        name: f"{name} has data, but the active node is the only member of Raft. If this lasts for a minute, somebody else "
+        "may have initialised one of the two. Delete nothing until you know which data is yours. Then stop the other "
+        "server, and move its host to the group `spare`."
         if is_alone
         else f"{name} is not a member of Raft, but its disk has the data of a removed member. "
         f"{'If this lasts for a minute, run' if name in serving else 'Run'} "

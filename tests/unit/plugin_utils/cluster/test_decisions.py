@@ -147,6 +147,14 @@ def test_unlisted_healthy_members_and_empty_ones_may_have_been_removed():
 
 NEW, SEALED = {"has_raft_data": False, "server": None}, {"has_raft_data": True, "server": {"health": {"sealed": True}}}
 UNSEALED = {"has_raft_data": True, "server": {"health": {"sealed": False}}}
+ALONE = {
+    "has_raft_data": True,
+    "server": {
+        "health": {"initialized": True, "sealed": False},
+        "leader": {"is_self": True},
+        "autopilot": {"healthy": True, "failure_tolerance": 0, "nodes": {"one": True}},
+    },
+}
 
 
 @pytest.mark.parametrize(
@@ -156,6 +164,8 @@ UNSEALED = {"has_raft_data": True, "server": {"health": {"sealed": False}}}
         ([SEALED, NEW, NEW], True),
         ([SEALED | {"server": None}, None, NEW], True),
         ([SEALED, UNSEALED, NEW], False),
+        ([ALONE, NEW, NEW], False),
+        ([SEALED, NEW, ALONE], True),  # a stranger may have initialised the active node
     ],
 )
 def test_a_new_server_waits_while_its_cluster_has_no_unsealed_node(states, waits):
