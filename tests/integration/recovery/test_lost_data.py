@@ -1,13 +1,16 @@
 """Real servers after an abandoned restore, with an empty disk, and with an old Raft log."""
 
 import shutil
+from contextlib import suppress
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_index
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from testkit.local.cluster.recovery import single
 from testkit.local.cluster.rekey import Rekey
+from testkit.waiting import wait_for
 
 __all__ = ["single"]  # fixture
 
@@ -58,6 +61,13 @@ def test_a_voter_with_an_empty_disk_gets_no_share_while_the_members_are_unknown(
 
     assert "No share was sent to n3" in result.refused()
     assert [(node["sealed"], node["progress"]) for node in result["nodes"]] == [(False, 0), (False, 0), (True, 0)]
-    ceremony.client(cluster[result["active"]]).write("sys/storage/raft/remove-peer", {"server_id": "n3"})
+
+    def is_removed():  # the two voters can hold another election right after the unseal
+        with suppress(NodeError):
+            ceremony.client(cluster["n1"]).write("sys/storage/raft/remove-peer", {"server_id": "n3"})
+            return True
+        return False
+
+    wait_for(is_removed, 60, "the removal of n3")
     cluster["n3"].restart()
     assert not ceremony.unseal("alice", "bob", nodes=nodes, new_members=["n3"]).succeeded()["nodes"][2]["sealed"]
