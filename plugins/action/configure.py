@@ -155,7 +155,7 @@ class ActionModule(Operation):
         if options["validate_only"]:
             return _validated(declared, declaration, options)
         outside: dict[str, Any] = {"grants": [], "blocked": [], "open_blocks": []}
-        old = postponed.Postponed()
+        old, unrecorded = postponed.Postponed(), list[str]()
         devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
