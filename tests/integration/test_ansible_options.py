@@ -132,4 +132,4 @@ def test_display_args_to_stdout_shows_no_secret_argument(tmp_path):
     _, output = play_input_check(tmp_path, "", "-e", "word=sesame", playbook="own.yml", **settings)
 
     titles = re.findall(r"TASK \[(.*?)\] \*", output)
-    assert (len(titles), "sesame" in str(titles), '"ping": "sesame"' in output) == (2, False, True), output
+    assert (len(titles), "sesame" in output, '"ping": "$REDACTED$"' in output) == (2, False, True), output

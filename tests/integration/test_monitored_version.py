@@ -46,7 +46,7 @@ def test_the_version_is_written_and_hosts_with_problems_are_only_reported(tmp_pa
 
     assert "SSH cannot reach down. The servers are not affected" in output
     assert "broken could not be updated. The servers are not affected" in output
-    assert newer_release_pattern("2.8.1") in (tmp_path / "etc/prometheus/blackbox.yml").read_text()
+    assert newer_release_pattern("2.8.1", "openbao") in (tmp_path / "etc/prometheus/blackbox.yml").read_text()
 
 
 def test_a_monitoring_host_that_hangs_counts_as_down(tmp_path):

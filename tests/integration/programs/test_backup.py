@@ -195,7 +195,9 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
     (place / "backups").mkdir(parents=True)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
     kind, rclone = request.param
-    monkeypatch.setenv("PATH", str(need(rclone).parent), prepend=os.pathsep)
+    (tmp_path / "only-rclone").mkdir()  # the folder of Debian's rclone also has ssh, which would hide its stand-in
+    (tmp_path / "only-rclone/rclone").symlink_to(need(rclone))
+    monkeypatch.setenv("PATH", str(tmp_path / "only-rclone"), prepend=os.pathsep)
     port, *others = free_ports(8)
     if kind == "sftp":
         command = f"rclone serve sftp {place} --addr {LOOPBACK}:{port} --user egi --pass x"
