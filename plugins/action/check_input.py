@@ -38,6 +38,7 @@ _VALIDATED_GROUPS = (
     "team_hosts",
     "clients",
 )
+_ADDRESSES = frozenset({"vault_node_fqdn", "vault_api_address"})  # without both, no playbook can reach a member
 _YAML_SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 # Every playbook begins with this action, and Ansible imports it in the main process.
@@ -83,7 +84,7 @@ class ActionModule(ActionBase):
         members = self.variables["groups"].get("vault", ())
         lacking = []
         with suppress(AnsibleError):  # a file cannot be decrypted
-            lacking = [host for host in members[:1] if "vault_node_fqdn" not in self.variables["hostvars"].raw_get(host)]
+            lacking = [host for host in members[:1] if _ADDRESSES.isdisjoint(self.variables["hostvars"].raw_get(host))]
         for message in unread_files.defaults(sources, lacking):
             yield Finding(message, fatal=False, ignored=True)
         for path, message in unread_files.variables(sources, self.variables["groups"]):

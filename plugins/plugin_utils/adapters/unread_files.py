@@ -14,7 +14,7 @@ _DEFAULTS_PLUGIN_RE = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\
 
 
 def defaults(sources: Iterable[str], lacking: Collection[str] = ()) -> Iterator[str]:
-    """Yield a message if the file for the plugin egi.secrets.defaults is not read. The members `lacking` have no name."""
+    """Yield a message if the file for the plugin egi.secrets.defaults is not read. The members `lacking` have no URL."""
     paths = [Path(source) for source in sources]
     if any(enables_defaults_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
