@@ -5,7 +5,7 @@ from pathlib import Path
 
 from testkit.paths import ROOT
 
-LAST_RELEASE = "cdf20f68"  # 2.1.0
+LAST_RELEASE = "84bafaca"  # 2.2.0
 
 
 def unpack(commit: str, directory: Path) -> Path:
