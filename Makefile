@@ -95,7 +95,7 @@ ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` 
 	ansible-lint --offline -q
 
 .PHONY: test-programs test-on-hosts test-image
-test-programs: $(addprefix $(CACHE)/,packages monitoring sshd cron seaweedfs vault actionlint rclone python-3.11)  ## install the system programs without which some tests are skipped; needs sudo
+test-programs: $(addprefix $(CACHE)/,packages monitoring sshd cron seaweedfs vault actionlint rclone python-3.11 user-dns/ready)  ## install the system programs without which some tests are skipped; needs sudo
 	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed, actionlint, a new rclone and Python 3.11 too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
@@ -122,7 +122,7 @@ mutations: $(CACHE)/openbao/bao $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/
 
 FULL_PARTS = $(shell awk '/^[a-z]/ {print $$1}' .ci/parts.txt)
 SEQUENCES := tests/integration/cluster/test_sequences.py
-FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/tests-3.11/ready $(CACHE)/postgresql $(CACHE)/opentofu $(CACHE)/fedcloudclient/ready $(CACHE)/user-dns/ready
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.9 $(CACHE)/tests-3.9/ready $(CACHE)/tests-3.11/ready $(CACHE)/postgresql $(CACHE)/opentofu $(CACHE)/fedcloudclient/ready
 PARTS ?= $(FULL_PARTS)
 export PART
 LANES ?= 2

@@ -27,6 +27,9 @@ QUICK = (
     "programs/test_backup.py::test_a_backup_is_taken_stored_elsewhere_and_verified",
     "programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back",
     "test_samples.py",
+    # Teams, and DNS names for users' VMs
+    "teams/test_release.py::test_a_secret_can_be_read_after_another_member_has_reviewed_and_approved_the_request",
+    "users/test_user_dns_app.py::test_a_user_has_full_access_until_the_command_blocks_them",
     # Certificates
     "renewal/test_own_client.py",
     # Monitoring

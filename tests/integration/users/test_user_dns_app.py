@@ -8,7 +8,6 @@ from testkit.local.user_dns.app import ACCESS_METHODS, DnsUser, dns, python
 __all__ = ["dns", "python", "service"]  # fixtures
 
 
-@pytest.mark.long
 def test_a_user_has_full_access_until_the_command_blocks_them(dns):
     user = DnsUser(dns)
     assert user.working_access_methods() == ACCESS_METHODS
