@@ -92,8 +92,7 @@ ENTRY_OPTIONS = {
 class QuietModule(AnsibleModule):
     """Does not write file contents to the host's journal.
 
-    Ansible logs each call of a module. It masks no_log values, but not those with a line break, because it logs them quoted.
-    So private keys would be in the journal.
+    Ansible logs each call of a module with its options, and masks only those with no_log.
     """
 
     def _log_invocation(self) -> None:

@@ -58,6 +58,7 @@ def test_no_secret_goes_to_the_journal_even_if_its_task_is_not_hidden(tmp_path: 
     assert (tmp_path / "input").read_text().strip() == SECRET, output
     journal = (tmp_path / "journal").read_text()
     assert (f"{tmp_path}/key" in journal, SECRET in journal) == (True, False)
+    assert f"{tmp_path}/input" not in journal, "no option is logged, so that this does not depend on Ansible's masking"
 
 
 def test_output_keeps_line_breaks_and_drops_control_characters(tmp_path: Path) -> None:

@@ -390,4 +390,4 @@
   file: plugins/plugin_utils/reconcile/backups.py
   old: " or plan.new_keys"
   new: ""
-  test: tests/integration/reconcile/test_new_keys.py::test_the_backup_after_a_run_has_its_new_key
+  test: tests/integration/reconcile/test_owed_backup.py::test_a_new_key_alone_owes_a_backup

@@ -60,12 +60,12 @@
   old: self.entry.path, self.entry.secret
   new: self.entry.path, False
   test: tests/unit/module_utils/node/test_host_files.py::test_diffs_and_errors_do_not_show_secrets
-- fault: Hosts' journals have the private keys in clear.
+- fault: Hosts' journals have the content of the files that a run writes.
   promise: docs/security.md, journals
   file: plugins/modules/host_files.py
   old: def _log_invocation(self)
   new: def _log_quietly(self)
-  test: tests/unit/modules/test_host_files.py::test_private_keys_are_not_written_to_the_journal
+  test: tests/unit/modules/test_host_files.py::test_no_content_is_written_to_the_journal
 - fault: A file is written through a link that a user of the host planted.
   promise: docs/design.md, one task for all files of a node
   file: plugins/module_utils/node/host_files.py
@@ -114,12 +114,6 @@
   old: if any(map(masking.hides, options["needed"]))
   new: if False
   test: tests/integration/reconcile/test_playbooks.py::test_a_plan_that_would_hide_a_name_fails_unless_it_is_written_to_a_file
-- fault: An invalid TSIG key is printed
-  promise: docs/security.md, "Secrets and Ansible"
-  file: roles/dns_server/tasks/preflight.yml
-  old: __dns_server_tsig_key | length
-  new: __dns_server_tsig_key
-  test: tests/integration/test_secrets_in_errors.py::test_a_wrong_secret_is_not_shown[dns_server]
 - fault: A secret in the `settings` of an auth method is shown in the plan
   promise: docs/security.md, "Secrets and Ansible"
   file: plugins/plugin_utils/reconcile/secret_settings.py

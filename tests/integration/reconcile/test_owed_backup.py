@@ -68,6 +68,17 @@ def test_any_change_of_access_owes_a_backup(service, change):
     assert service.run(wanted).succeeded()["owed_backup"]
 
 
+def test_a_new_key_alone_owes_a_backup(service):
+    def apply_with(*keys):
+        mount = {"path": "transit", "type": "transit", "objects": {f"keys/{name}": {} for name in keys}}
+        return apply(service, roles=[role("approle", "leaked")], mounts=[mount]).succeeded()
+
+    clear(service, apply_with("first")["owed_backup"])
+    result = apply_with("first", "second")
+
+    assert (result["plan"], bool(result["owed_backup"])) == ([{"action": "create", "id": "key:transit/keys/second"}], True)
+
+
 def test_a_run_that_fails_late_or_is_refused_returns_the_backup_that_is_owed(service):
     with mock.patch.object(ledger, "record_version", side_effect=RefusedError("one", 500, [], "The write failed.")):
         late = apply(service)
