@@ -368,7 +368,7 @@ $(CACHE)/fedcloudclient/ready: roles/fedcloud_client/files/requirements.txt | $(
 $(CACHE)/user-dns/ready: roles/user_dns/files/requirements.txt | $(VENV)/ready $(CACHE)/python-3.11
 	@[[ -d $(CACHE)/python-3.11 ]] || exit 0
 	uv venv --quiet --allow-existing --python $(realpath $(CACHE))/python-3.11/bin/python $(@D)
-	uv pip install --quiet --require-hashes --python $(@D) --requirement $<
+	uv pip install --quiet --no-deps --require-hashes --python $(@D) --requirement $<
 	touch $@
 
 # Other controllers: two that are too old, and the newest one on PyPI.
