@@ -52,7 +52,7 @@
 
     - name: Look for unencrypted private keys in the commit
       egi.secrets.validate:
-        what: committed_keys
+        what: [committed_keys.encrypted]
       run_once: true
       register: __committed_keys
 

@@ -73,10 +73,7 @@
 
     - name: Check that no backup has later data than the surviving members
       egi.secrets.validate:
-        what: survivors
-        settings:
-          accept_data_loss: "{{ accept_data_loss | default(false) }}"
-          restored: "{{ groups['all'] | map('extract', hostvars) | map(attribute='__backup_restored', default=0) | max }}"
+        what: [recovery.survivors]
       run_once: true
 
     - name: End here in check mode

@@ -39,7 +39,7 @@
 
     - name: Validate the members, and the candidate sites of the generic names
       egi.secrets.validate:
-        what: declared_members
+        what: [declarations.declared_members]
       run_once: true
       register: __checked_members
 
@@ -59,7 +59,7 @@
 
     - name: Look for unencrypted private keys in the commit
       egi.secrets.validate:
-        what: committed_keys
+        what: [committed_keys.encrypted]
       run_once: true
       register: __committed_keys
 

@@ -38,7 +38,9 @@ def test_one_standby_and_the_apis_of_the_others_show_the_state_of_the_cluster(le
     server = {"health": {"initialized": True, "sealed": False}, "leader": {"leader_address": f"https://{leader}"}}
     nodes = [{"name": name, "role": role} for name, role in zip("abc", ("standby", *others), strict=True)]
 
-    message = validate("cluster", {"vault_cluster_member": {"server": server}}, vault_cluster_preflight={"nodes": nodes})
+    message = validate(
+        "cluster.voters", {"vault_cluster_member": {"server": server}}, vault_cluster_preflight={"nodes": nodes}
+    )
 
     assert problem in message if problem else message == ""
 
@@ -47,6 +49,8 @@ def test_a_ca_is_not_removed_while_members_are_excluded(tmp_path):
     valid = {"sha256": "0" * 64, "days_left": 100}
     state = {"tls": {"trust": [valid], "served": valid, "authorities": []}}
 
-    message = validate("ca", {"vault_server_state": state, "vault_server_tls_ca_file": str(Authority(tmp_path).ca_file)})
+    message = validate(
+        "server.ca", {"vault_server_state": state, "vault_server_tls_ca_file": str(Authority(tmp_path).ca_file)}
+    )
 
     assert "has not reached b and c" in message

@@ -100,6 +100,8 @@ def member(running: str | None) -> dict[str, object]:
 
 
 def test_a_new_member_may_not_run_an_older_version_than_the_others() -> None:
-    assert "which is older" in run_plugin("validate", what="versions", nodes=[member(None), member("2.7.2")]).refused()
-    run_plugin("validate", what="versions", nodes=[member(None), member("2.6.0")]).succeeded()
+    assert (
+        "which is older" in run_plugin("validate", what="cluster.versions", nodes=[member(None), member("2.7.2")]).refused()
+    )
+    run_plugin("validate", what="cluster.versions", nodes=[member(None), member("2.6.0")]).succeeded()
     assert run_plugin("plan_restarts", nodes=[member("2.6.0"), member("2.7.2")])["newest"] == "2.7.2"

@@ -50,8 +50,7 @@
     # The records on servers of the group dns are corrected by the role dns_server.
     - name: Validate the settings of the checker, and the records in DNS
       egi.secrets.validate:
-        what: "{{ 'checker' if groups['dns'] | default([]) else 'records' }}"
-        settings: "{{ __endpoint_failover_settings }}"
+        what: "{{ ['checker.settings'] + ([] if groups['dns'] | default([]) else ['checker.records']) }}"
         note: >-
           These settings come from endpoint_names, site_name, endpoint_failover_dns_servers, endpoint_failover_check and the other
           variables endpoint_failover_*. The checkers were not changed.

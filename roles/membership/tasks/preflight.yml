@@ -31,7 +31,7 @@
 # A host that joins gets the data of the active node, which an older release may not be able to read.
 - name: Fail if the inventory's version is older than the members' version, or is faulty
   egi.secrets.validate:
-    what: join
+    what: [cluster.join]
     note: Nothing was changed.
   run_once: true
 

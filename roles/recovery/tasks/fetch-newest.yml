@@ -1,7 +1,7 @@
 # Needs list-backups.yml. It runs in check mode too, because the plan needs the file. The backup stays encrypted.
 - name: Find the newest verified backup
   egi.secrets.validate:
-    what: newest_backup
+    what: [recovery.newest_backup]
   run_once: true
   register: __recovery_newest
 

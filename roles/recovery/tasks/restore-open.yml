@@ -8,11 +8,7 @@
 
 - name: Check that no host has a newer backup
   egi.secrets.validate:
-    what: backup
-    settings:
-      taken: "{{ __recovery_opened.timestamp }}"
-      # In the last phase, users already work with the restored data.
-      accept_data_loss: "{{ accept_data_loss | default(false) | egi.secrets.boolean or __recovery_plan.phase == 'finish' }}"
+    what: [recovery.selected_backup]
   run_once: true
 
 - name: Check that the inventory's release can read the data

@@ -25,8 +25,7 @@
 
 - name: Check that no host has Raft data, except from an interrupted restore of this backup
   egi.secrets.validate:
-    what: restore
-    settings: { backup: "{{ __recovery_backup }}", first_node: "{{ __recovery_first_node }}" }
+    what: [recovery.restore]
   run_once: true
   register: __recovery_plan
 

@@ -35,6 +35,6 @@
 
 - name: Check versions and free disk space
   egi.secrets.validate:
-    what: restart
+    what: [cluster.restart]
     note: Nothing was changed.
   run_once: true

@@ -57,7 +57,7 @@
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again
   egi.secrets.validate:
-    what: restart
+    what: [cluster.restart]
     note: Stopped servers were started with their last version. No running server was restarted.
   run_once: true
 

@@ -1,5 +1,5 @@
 - name: Validate the storage quotas and the limits
   egi.secrets.validate:
-    what: limits
+    what: [declarations.limits]
     note: See docs/budgets.md. Nothing was changed.
   any_errors_fatal: true

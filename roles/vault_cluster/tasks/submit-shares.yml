@@ -35,7 +35,7 @@
 # It is not an error if a node still needs the shares of other operators.
 - name: Verify that the members match the inventory
   egi.secrets.validate:
-    what: cluster
+    what: [cluster.voters]
   run_once: true
   when: __vault_cluster_view.shares_complete
 

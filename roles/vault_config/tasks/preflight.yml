@@ -4,7 +4,7 @@
   block:
     - name: Validate the settings of the auth methods
       egi.secrets.validate:
-        what: logins
+        what: [declarations.logins]
         note: >-
           Nothing was changed in the logins and policies. Anybody whom your change removes still has access. If that is
           urgent, run egi.secrets.operate.block_user: docs/runbooks/block-user.md.

@@ -8,7 +8,7 @@
 
 - name: Check that a new host can join with this release
   egi.secrets.validate:
-    what: "{{ 'versions' if __vault_server_restoring | default(false) else 'join' }}"
+    what: "{{ 'cluster.versions' if __vault_server_restoring | default(false) else 'cluster.join' }}"
     note: Nothing was changed.
   any_errors_fatal: true
 

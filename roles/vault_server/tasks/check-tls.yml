@@ -1,6 +1,6 @@
 - name: Validate the members in the inventory
   egi.secrets.validate:
-    what: members
+    what: [declarations.members]
   run_once: true
 
 # The next task has no_log, which would hide why a key cannot be read.

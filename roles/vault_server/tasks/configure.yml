@@ -2,7 +2,7 @@
 # Clients must trust a new CA before a server uses it.
 - name: Fail if the CA would be replaced without a rotation
   egi.secrets.validate:
-    what: ca
+    what: [server.ca]
   when: __vault_server_decided.write_tls
 
 # The server needs all these files at its next start. If one is not valid, none is replaced.

@@ -8,7 +8,7 @@
 
 - name: Validate the additional server options
   egi.secrets.validate:
-    what: options
+    what: [server.options]
   any_errors_fatal: true
   when: vault_server_options != {} or vault_server_listener_options != {}
 

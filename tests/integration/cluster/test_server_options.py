@@ -17,7 +17,7 @@ from testkit.manual import Page
 
 def validated(top_level: object, listener: object) -> dict[str, Any]:
     variables = {"vault_server_options": top_level, "vault_server_listener_options": listener}
-    return run_plugin("validate", what="options", task_vars=variables).values
+    return run_plugin("validate", what=["server.options"], task_vars=variables).values
 
 
 def add_options(server: Server, top_level: dict[str, object], listener: dict[str, object]) -> Path:

@@ -58,7 +58,7 @@ def test_a_file_that_ansible_ignores_is_named(repository):
 
 def test_without_dyndns_a_wrong_candidate_gives_the_same_warning_as_in_a_deployment(repository):
     repository.set(**WRONG_CANDIDATE, endpoint_failover_dyndns_url="", vault_peer_addresses=["192.0.2.1"])
-    task = {"egi.secrets.validate": {"what": "members"}, "vars": {"vault_server_audit_devices": []}}  # as in site.yml
+    task = {"egi.secrets.validate": {"what": ["declarations.members"]}, "vars": {"vault_server_audit_devices": []}}
     (repository.folder / "play.yml").write_text(json.dumps([{"hosts": "vault[0]", "gather_facts": False, "tasks": [task]}]))
 
     validated, deployed = repository.run(STEPS["validate"]), repository.run("ansible-playbook play.yml")

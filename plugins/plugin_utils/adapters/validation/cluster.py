@@ -34,7 +34,7 @@ def check_restart(task: Operation) -> Findings:
     return Findings([*check_versions(task).problems, *rolling.disk_problems(rolling_nodes(task.hosts()), min_free)])
 
 
-def check_cluster(task: Operation) -> Findings:
+def check_voters(task: Operation) -> Findings:
     """Check that the hosts of the play form one cluster, in which all members are healthy voters."""
     reached = task.hosts(task.variable("ansible_play_hosts"))
     found = [members.Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member")) for host in reached]

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.fi
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import checkout
 
 
-def find(task: Operation) -> Findings:
+def check_encrypted(task: Operation) -> Findings:
     """Return `problems`, a message for each such key. This reads the commit, because git-crypt decrypts the working copy."""
     roots = []
     with suppress(checkout.GitError):  # applied_inventory reports that

@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import Ho
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import restore_plan, survivors
 
 
-def check_recovery(task: Operation) -> Findings:
+def check_old_members(task: Operation) -> Findings:
     """Check that no node has data from before the last recovery of the quorum."""
     states, ca_file = task.node_states(None), task.optional_variable("vault_cluster_ca_file")
     with_data = {name: state for name, state in states.items() if state and state.get("has_raft_data")}
@@ -29,35 +29,45 @@ def check_recovery(task: Operation) -> Findings:
     return Findings(recovery_guard.problems(apis, states, roles, task.excluded_recoveries()))
 
 
-def plan_restore(task: Operation, backup: str, first_node: str) -> Findings:
+def check_restore(task: Operation) -> Findings:
     """Return the phase with which a restore begins. Raise SecretsError if a node has other data."""
+    backup, first_node = task.variable("__recovery_backup"), task.variable("__recovery_first_node")
     states = {host["inventory_hostname"]: host["vault_server_state"] for host in task.hosts()}
     phase = restore_plan.next_phase(states, first_node, restore_plan.checksum_of(Path(backup).expanduser()))
     restore_id = token_hex(32) if phase is restore_plan.Phase.LOAD else states[first_node]["restore"]["id"]
     return Findings(returned={"phase": phase.value, "restore_id": restore_id})
 
 
-def compare_survivors(task: Operation, *, accept_data_loss: bool, restored: float = 0) -> Findings:
+def check_survivors(task: Operation) -> Findings:
     """Compare the data of the surviving nodes with the backups. Raise SecretsError if a backup has later data."""
     indexes = {host["inventory_hostname"]: host["vault_server_state"]["raft_index"] for host in task.hosts()}
     reports = backup_reports(task.variables["hostvars"].values())
     unread = survivors.unread_warning([*_unreadable_hosts(task, survivors.newest_time(reports)), *_absent_hosts(task)])
-    compared = survivors.compare_with_backups(indexes, reports, restored, accepted=values.boolean(accept_data_loss))
+    restored = max(host.get("__backup_restored", 0) for host in task.hosts(task.variables["groups"]["all"]))
+    compared = survivors.compare_with_backups(indexes, reports, restored, accepted=_accepts_data_loss(task))
     return Findings(warnings=[unread, compared] if unread else [compared])
 
 
-def find_newest_backup(task: Operation) -> Findings:
+def check_newest_backup(task: Operation) -> Findings:
     """Return the `host` and the `name` of the newest verified backup. Raise SecretsError if there is none."""
     reports = backup_reports(task.variables["hostvars"].values())
     host, name = survivors.newest_backup(reports, [*_unreadable_hosts(task, 0), *_absent_hosts(task)])
     return Findings(returned={"host": host, "name": name})
 
 
-def compare_backup(task: Operation, *, taken: float, accept_data_loss: bool) -> Findings:
+def check_selected_backup(task: Operation) -> Findings:
     """Compare the backup to restore with those on the hosts. Raise SecretsError if a host has, or may have, a newer one."""
+    taken = task.variable("__recovery_opened")["timestamp"]
+    in_use = (
+        task.variable("__recovery_plan")["phase"] == restore_plan.Phase.FINISH.value
+    )  # users work with the restored data
     reports, unreadable = backup_reports(task.variables["hostvars"].values()), _unreadable_hosts(task, taken)
-    compared = survivors.check_selected_backup(taken, reports, unreadable, accepted=values.boolean(accept_data_loss))
+    compared = survivors.check_selected_backup(taken, reports, unreadable, accepted=in_use or _accepts_data_loss(task))
     return Findings(warnings=list(filter(None, [survivors.unread_warning(_absent_hosts(task)), compared])))
+
+
+def _accepts_data_loss(task: Operation) -> bool:
+    return values.boolean(task.optional_variable("accept_data_loss") or False)
 
 
 def _answers(host: HostVars) -> bool:
