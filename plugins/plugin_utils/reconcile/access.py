@@ -73,6 +73,15 @@ def operator_changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Ope
     return [OperatorChange(*each, gains=each in new) for each in (*sorted(new - old), *sorted(old - new))]
 
 
+def operator_names(declared: Iterable[DeclaredObject], people: Mapping[str, str]) -> dict[str, str]:
+    """Return `Change.who` → name of each declared operator. `people` maps their subjects to their names.
+
+    The same value in another claim, or at another provider, is another user, and gets no name.
+    """
+    operators = _operators({item.ident: item.content for item in declared})
+    return {f"{claim} = {subject}": people[subject] for claim, subject in operators if people.get(subject)}
+
+
 def _operators(objects: Objects) -> set[tuple[str, str]]:
     """Return the claim and the subject of each user whom one of the operators' roles names."""
     roles = [objects.get(ident, {}) for ident in ROLES_OF_OPERATORS]

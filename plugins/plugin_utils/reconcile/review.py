@@ -41,7 +41,7 @@ def markdown(
     sections = {
         "Operators": [_describe_operator(each, people) for each in operators],
         "Deleted permanently, with all content": list(map(_code_span, lost)),
-        "Access": [_describe_change(each) for each in changes],
+        "Access": _describe_access(changes, access.operator_names(objects, people)),
         "Objects": _describe_objects(plan, declaration.of_vos),
         "Permissions outside the inventory": list(map(_code_span, problems)),
         "Notes": list(map(_code_span, notes)),
@@ -63,13 +63,30 @@ def _describe_operator(change: access.OperatorChange, people: Mapping[str, str])
     return _code_span(f"{change.subject} {what}")  # the service does not store the name of a removed operator
 
 
-def _describe_change(change: access.Change) -> str:
-    verb = "gains" if change.gains else "loses"
+def _describe_access(changes: Iterable[access.Change], names: Mapping[str, str]) -> list[str]:
+    """Return one line for all holders whose change is the same in each detail. No list of holders is shortened."""
+    holders: dict[tuple[bool, str], list[str]] = defaultdict(list)
+    for change in changes:
+        holders[change.gains, _describe_permissions(change)].append(change.who)
+    return [
+        f"{_describe_holders(who, names)} **{'gain' if gains else 'lose'}{'' if who[1:] else 's'}** {permissions}"
+        for (gains, permissions), who in holders.items()
+    ]
+
+
+def _describe_holders(holders: Sequence[str], names: Mapping[str, str]) -> str:
+    """The word "operator" is outside the code spans, so that no claim can pass for an operator's name."""
+    described = [_code_span(who) for who in holders if who not in names]
+    if operators := sorted(names[who] for who in holders if who in names):
+        described.append(f"operator{'s' if operators[1:] else ''} {_code_spans(operators)}")
+    return ", ".join(described)
+
+
+def _describe_permissions(change: access.Change) -> str:
     what, rule = _code_span(", ".join(change.capabilities)), ""
     if change.capabilities == (access.DENY,):
         what, rule = "what other rules allow", f"{'removed' if change.gains else 'new'} deny rule in "
-    where = f"{_code_spans(change.paths)} ({rule}policy {_code_spans(change.policies)})"
-    return f"{_code_span(change.who)} **{verb}** {what} on {where}"
+    return f"{what} on {_code_spans(change.paths)} ({rule}policy {_code_spans(change.policies)})"
 
 
 def _describe_objects(plan: Plan, generated: Collection[Ident]) -> list[str]:

@@ -85,7 +85,7 @@ def test_a_new_operator_and_a_new_client_are_named(service):
     plan = as_job(service, changed, people={"eve@egi.eu": "eve"}).succeeded()["markdown"]
 
     assert re.findall("(?m)^- (.*)", plan)[0] == "`eve becomes an operator`, with the subject `eve@egi.eu`"
-    assert "**gains**" not in plan
+    assert "**gain" not in plan
     assert "`bound_claims.azp` gets `new`: " in plan
 
 
