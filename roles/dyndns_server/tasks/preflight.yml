@@ -1,28 +1,7 @@
-- name: Require an update key for each domain
-  ansible.builtin.assert:
-    that: __dyndns_server_domains_without_key | length == 0
-    fail_msg: >-
-      dyndns_server_update_keys has no key for {{ __dyndns_server_domains_without_key | join(', ') }}. Add it, encrypted with
-      ansible-vault. Nothing was changed.
-    quiet: true
-
-- name: Require a secret for each host
-  ansible.builtin.assert:
-    that: __dyndns_server_hosts_without_secret | length == 0
-    fail_msg: >-
-      dyndns_server_secrets has no secret for {{ __dyndns_server_hosts_without_secret | join(', ') }}. Add it, encrypted with
-      ansible-vault. Nothing was changed.
-    quiet: true
-
-- name: Validate the names of the hosts
-  ansible.builtin.assert:
-    that: item.1 is match('^[a-z0-9]([a-z0-9-]*[a-z0-9])?\.' ~ (item.0.name | regex_escape) ~ '$')
-    fail_msg: >-
-      dyndns_server_domains has the host {{ item.1 }} in the domain {{ item.0.name }}. nsupdate.info only supports hosts with one label
-      before the domain, in lower case. Correct the name. Nothing was changed.
-    quiet: true
-  loop: "{{ dyndns_server_domains | subelements('hosts') }}"
-  loop_control: { label: "{{ item.1 }}" }
+- name: Validate the domains, the hosts and their secrets
+  egi.secrets.validate:
+    what: [dns.dyndns]
+    note: Nothing was changed.
 
 # The next task has no_log, which would hide why the key cannot be read.
 - name: Read the private key

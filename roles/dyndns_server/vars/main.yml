@@ -28,12 +28,6 @@ __dyndns_server_locations: |
   }
 
 __dyndns_server_aliases: "{{ endpoint_names | default([]) | egi.secrets.aliases | list }}"  # never updated, so they need no secret
-__dyndns_server_domains_without_key: >-
-  {{ dyndns_server_domains | map(attribute='name')
-     | difference(dyndns_server_update_keys | dict2items | selectattr('value') | map(attribute='key')) | sort }}
-__dyndns_server_hosts_without_secret: >-
-  {{ dyndns_server_domains | map(attribute='hosts') | flatten | difference(__dyndns_server_aliases)
-     | difference(dyndns_server_secrets | dict2items | selectattr('value') | map(attribute='key')) | sort }}
 __dyndns_server_declaration:
   domains: "{{ dyndns_server_domains }}"
   update_keys: "{{ dict(dyndns_server_update_keys.keys() | zip(dyndns_server_update_keys.values() | map('trim'))) }}"

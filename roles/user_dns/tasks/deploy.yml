@@ -13,15 +13,10 @@
       [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns, /etc/dyndns/settings.json, /opt/dyndns/current]
     __dyndns_server_first_dump: never  # the last task of this file creates the first dump
   block:
-    - name: Install PostgreSQL, nginx and the program
+    - name: Install the packages, the program, the units and the certificate
       ansible.builtin.import_role:
         name: dyndns_server
         tasks_from: install
-
-    - name: Write the units, the certificate and the configuration of nginx
-      ansible.builtin.import_role:
-        name: dyndns_server
-        tasks_from: prepare
 
     - name: Write the app, its settings and its jobs
       ansible.builtin.import_tasks: configure.yml
@@ -34,15 +29,10 @@
     - name: Copy the list of blocked users from the cluster, before a new host serves users
       ansible.builtin.import_tasks: copy-blocks.yml
 
-    - name: Start the services
+    - name: Start the services, and verify the server's response and certificate
       ansible.builtin.import_role:
         name: dyndns_server
-        tasks_from: service
-
-    - name: Verify the server's response and certificate
-      ansible.builtin.import_role:
-        name: dyndns_server
-        tasks_from: verify
+        tasks_from: start
 
 - name: Limit connections for each client address
   ansible.builtin.include_role:

@@ -17,7 +17,7 @@
         msg: "{{ __user_dns_lines }}"
       when: __user_dns_lines | length > 0
 
-    - name: Fail if a zone could not be compared
+    - name: Check that all zones were compared
       ansible.builtin.fail:
         msg: >-
           {{ __user_dns_report.errors | join(' ') }} Check the DNS servers and user_dns_update_keys, and run

@@ -36,7 +36,7 @@ def command(tmp_path: Path) -> Path:
         "fedcloud_client_settings": {"log_level": "WARNING"},
         "fedcloud_client_install_dir": str(tmp_path),
     }
-    tasks = yaml.safe_load((ROLE / "tasks/configure.yml").read_text())
+    tasks = yaml.safe_load((ROLE / "tasks/main.yml").read_text())
     files = [file for task in tasks for file in task.get("egi.secrets.host_files", {}).get("files", ()) if "path" in file]
     settings = {
         own["__fedcloud_client_profile"]: (ROLE / "templates/profile.sh.j2").read_text(),
