@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible.errors import AnsibleError
 
@@ -16,8 +16,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
     UnknownLeaderError,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, declared_operators, specs, used_files
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators, used_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    LoginOptions,
+    connect_to,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
@@ -38,7 +42,14 @@ _SHORT_REASONS: dict[type, str] = {
 }
 
 
-class ActionModule(Operation):
+class Options(LoginOptions):
+    # `read` only warns.
+    # `checked` fails instead, if the checkout is behind, or may lack the changes that were applied last.
+    # `recorded` also fails if the checkout has uncommitted changes, except in check mode. It then records the checkout.
+    state: Literal["read", "checked", "recorded"] = "recorded"
+
+
+class ActionModule(Operation[Options]):
     """Compare the checkout with the inventory that was applied last, and record it.
 
     The cluster stores the git commit of the inventory that was applied last, and the operators and PGP keys that runs have
@@ -52,17 +63,10 @@ class ActionModule(Operation):
     may still encrypt backups to one of them; and `removals_unknown`, why the removed operators are not known, or "".
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.LOGIN,
-        # `read` only warns.
-        # `checked` fails instead, if the checkout is behind, or may lack the changes that were applied last.
-        # `recorded` also fails if the checkout has uncommitted changes, except in check mode. It then records the checkout.
-        "state": {"type": "str", "choices": ["read", "checked", "recorded"], "default": "recorded"},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         """Compare the checkout with the record, and warn, stop or record as `state` says."""
-        self.records = options["state"] == "recorded" and not self.check_mode
+        self.records = options.state == "recorded" and not self.check_mode
         # These are attributes, so that an error after the comparison, such as a failed logout, cannot cancel a stop.
         self.decision: Decision | None = None
         self.summary = ""
@@ -95,7 +99,7 @@ class ActionModule(Operation):
             "message": decision.message,
             "allowed_recipients": self.allowed if decision.stop else self.facts["allowed_recipients"],
         }
-        stop = decision.message if decision.stop and options["state"] != "read" else ""
+        stop = decision.message if decision.stop and options.state != "read" else ""
         if stop := stop or (uncommitted if self.records and self.logs_in else ""):
             return result | {"failed": True, "msg": f"{stop} This run stops before it applies your checkout."}
         why = self.facts["compared"] and self.facts["removals_unknown"]
@@ -118,10 +122,10 @@ class ActionModule(Operation):
             return applied_inventory.in_doubt(f"{why.rstrip('.')}.", required=self.required)
         return applied_inventory.skipped(why, required=self.required)
 
-    def _run(self, options: dict[str, Any]) -> None:
+    def _run(self, options: Options) -> None:
         required = self._member_variable(applied_inventory.VARIABLE)
         self.required = required is None or values.boolean(required)
-        has_login = options["token"] or options["jwt"] or options["agent"]
+        has_login = options.login.has_credentials
         try:
             checkouts = used_files.checkouts(self)
         except checkout.GitError as error:
@@ -140,7 +144,7 @@ class ActionModule(Operation):
         declared = declared_operators.read(
             self._member_variable("vault_config_operators"), self._member_variable("vault_cluster_operators")
         )
-        with session.as_operator(options, leader) as server:
+        with session.as_operator(options.login, leader) as server:
             operator = self._operator(server, declared)
             _briefly(lambda: self._compare_and_record(server, checkouts, declared, operator, health.second))
             if self.decision == Decision() and not checkouts:
@@ -223,8 +227,8 @@ class ActionModule(Operation):
     def _not_compared(self) -> str:
         return applied_inventory.outside_message(self.own) if self.own and self.required else ""
 
-    def _not_in_git(self, options: dict[str, Any]) -> str:
-        return applied_inventory.NOT_IN_GIT if self.required and options["state"] != "read" else ""
+    def _not_in_git(self, options: Options) -> str:
+        return applied_inventory.NOT_IN_GIT if self.required and options.state != "read" else ""
 
     def _connection_to_members(self) -> list[Api]:
         try:
@@ -233,7 +237,7 @@ class ActionModule(Operation):
             raise SecretsError(f"A member lacks the variable {error}.") from None
         ca_file = Path(self._member_variable("vault_cluster_ca_file") or "").expanduser()
         timeout = float(self._member_variable("vault_cluster_request_timeout") or _TIMEOUT)
-        return arguments.connection({"nodes": nodes, "ca_file": str(ca_file), "timeout": timeout})
+        return connect_to(nodes, str(ca_file), timeout)
 
     def _member_variable(self, name: str) -> Any:  # noqa: ANN401
         """Return a variable as the members have it, or None. The task also runs on hosts that lack group_vars/vault."""

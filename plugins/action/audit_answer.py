@@ -1,27 +1,27 @@
 """Combine what the nodes found in their audit logs."""
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.status import audit_answer
 
 
-class ActionModule(Operation):
+class Options(BaseOptions):
+    search: dict[str, Any]  # The search that `audit_question` returned.
+    lines: int = 200  # Number of entries per page as in the query.
+    people: list[dict[str, Any]] = []  # `name` and `subject` of each operator.
+
+
+class ActionModule(Operation[Options]):
     """Reads the result of `audit_log`, which each node has registered as `audit_log`. Contacts no host."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "search": {"type": "dict", "required": True},  # The search that `audit_question` returned.
-        "lines": {"type": "int", "default": 200},  # Number of entries per page as in the query.
-        "people": {"type": "list", "elements": "dict", "default": []},  # `name` and `subject` of each operator.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Combine what the nodes found in their audit logs."""
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         results = {host["vault_node_id"]: _search_result(host) for host in self.hosts()}
-        screen = audit_answer.screen(results, options["search"], options["people"], options["lines"])
+        screen = audit_answer.screen(results, options.search, options.people, options.lines)
         return {"changed": False, "screen": screen, "error": audit_answer.error(results)}
 
 

@@ -1,25 +1,30 @@
 """List the blocked users."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, LoginOptions):
+    pass
+
+
+class ActionModule(Operation[Options]):
     """The manual names this action, so plugins/modules/blocked_people.py documents it."""
 
-    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER, **specs.LOGIN}
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """List the blocked users."""
-        leader, _ = active_node(arguments.connection(options), patience=0)
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        leader, _ = active_node(options.connect(), patience=0)
         try:
-            with session.as_operator(options, leader) as server:
+            with session.as_operator(options.login, leader) as server:
                 subjects, case_sensitive = blocks.blocked_subjects(server), blocks.is_case_sensitive(server)
                 return {"changed": False, "subjects": subjects, "case_sensitive": case_sensitive}
         except SecretsError as error:

@@ -3,15 +3,16 @@
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, ClassVar
+from typing import Any, override
 from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import connections
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 
 _JOIN_PORT_VARIABLES = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
@@ -33,27 +34,27 @@ class Target:
         return f"{self.host} ({', '.join(self.addresses)}) on TCP port {self.port} ({self.variable})"
 
 
-class ActionModule(ActionBase):
+class Options(BaseOptions):
+    config_file: str  # A node without this file is new.
+    members: list[str]  # Inventory names of the members that are up.
+    joining: str = ""  # Raft node id of a node that counts as new although it is installed.
+    warn_only: bool = False  # Do not fail for a new or joining node either.
+
+
+class ActionModule(Action[Options]):
     """Report the ports of the service that a firewall blocks.
 
     Connects from the controller to the node, and from the node to the other members. No server has to listen. Fails if a new
     node could not join. Everything else is a warning, so that repairs work while a site is cut off.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "config_file": {"type": "str", "required": True},  # A node without this file is new.
-        "members": {"type": "list", "elements": "str", "required": True},  # Inventory names of the members that are up.
-        "joining": {"type": "str", "default": ""},  # Raft node id of a node that counts as new although it is installed.
-        "warn_only": {"type": "bool", "default": False},  # Do not fail for a new or joining node either.
-    }
-
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Report the ports of the service that a firewall blocks."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
-        _, options = self.validate_argument_spec(self.OPTIONS)
+        options = self.read_options()
         variables = task_vars or {}
         node, hostvars, groups = variables["inventory_hostname"], variables["hostvars"], variables["groups"]
-        others = [name for name in groups["vault"] if name in options["members"] and name != node]
+        others = [name for name in groups["vault"] if name in options.members and name != node]
         receivers = [*others, *(name for name in groups.get("backup", ()) if name not in groups["vault"])]
         targets = [target for name in others for target in _member_targets(name, hostvars[name])]
         targets += [target for name in receivers for target in _backup_targets(name, hostvars[name])]
@@ -61,7 +62,7 @@ class ActionModule(ActionBase):
         sent = [{"addresses": each.addresses, "port": each.port, "only_new": each.variable == _SSH} for each in targets]
         try:
             found: dict[str, Any] = self._execute_module(
-                "egi.secrets.connections", {"targets": sent, "config_file": options["config_file"]}, task_vars=variables
+                "egi.secrets.connections", {"targets": sent, "config_file": options.config_file}, task_vars=variables
             )
         except AnsibleConnectionFailure:
             # Leave it to a later task to report this host. With any_errors_fatal, failing here would abort the play for all
@@ -77,10 +78,10 @@ class ActionModule(ActionBase):
         for source, target, state in tried:
             if state == connections.BLOCKED:
                 message = f"{source} cannot connect to {target}."
-                new = found["new"] or options["joining"] in (
+                new = found["new"] or options.joining in (
                     hostvars[name].get("vault_node_id") for name in (node, target.host)
                 )
-                if new and target.variable in _JOIN_PORT_VARIABLES and not options["warn_only"]:
+                if new and target.variable in _JOIN_PORT_VARIABLES and not options.warn_only:
                     problems.append(message)
                 else:
                     terminal.warn(f"{message} {_ADVICE}")

@@ -3,23 +3,23 @@
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible import context
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir, is_file
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     ansible_options,
     known_variables,
     preload,
-    specs,
     terminal,
     typed_input,
     unread_files,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.known_variables import OWN, KnownVariables
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.typed_input import Finding
 
 # Every playbook accepts the options that take over the lock, and that admit a removed operator again.
@@ -45,22 +45,23 @@ _YAML_SUFFIXES = ("", ".yml", ".yaml", ".json")
 preload.load_common_plugins()
 
 
-class ActionModule(ActionBase):
+class Options(BaseOptions):
+    options: dict[str, Any] = {}
+    applies_inventory: bool = False
+
+
+class ActionModule(Action[Options]):
     """The manual names this action, so plugins/modules/check_input.py documents it."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "options": {"type": "dict", "default": {}},
-        "applies_inventory": {"type": "bool", "default": False},
-    }
     _requires_connection = False
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Check the options and the variables of a run, before anything changes."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, args = self.validate_argument_spec(self.OPTIONS)
+        args = self.read_options()
         self.variables = task_vars or {}
         declared = known_variables.load()
-        options = args["options"] | _COMMON_OPTIONS
+        options = args.options | _COMMON_OPTIONS
         found = dict.fromkeys(
             [
                 *ansible_options.old_release(),
@@ -70,7 +71,7 @@ class ActionModule(ActionBase):
                 *self._repeated_keys(declared),
             ]
         )
-        problems = [each.message for each in found if each.fatal or (each.ignored and args["applies_inventory"])]
+        problems = [each.message for each in found if each.fatal or (each.ignored and args.applies_inventory)]
         warned = [each.message for each in found if each.message not in problems]
         for message in warned:
             terminal.warn(message)

@@ -1,6 +1,6 @@
 """Warn if the inventory configures no notifications."""
 
-from typing import Any
+from typing import Any, override
 
 from ansible.plugins.action import ActionBase
 
@@ -12,8 +12,8 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Warn if the inventory configures no notifications."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         messages = [f"WARNING: {text}" for text in notifications.warnings(variables["groups"], variables["hostvars"])]

@@ -1,34 +1,34 @@
 """Check that enough old unseal keys were submitted."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    new_keys,
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    CeremonyOptions,
+    GnupgOptions,
+    ProductOptions,
 )
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import new_keys
 
 
-class ActionModule(migration_step.MigrationStep):
+class Options(CeremonyOptions, ProductOptions, GnupgOptions):
+    pass
+
+
+class ActionModule(MigrationStep[Options]):
     """Check that enough unseal keys of the old Vault were submitted.
 
     It also checks that this operator can decrypt the new root token. Delegate it to the first new node, which it contacts
     over SSH.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.OPERATORS,
-        **specs.PRODUCT,
-        **specs.GNUPG,
-        "cluster_name": {"type": "str", "required": True},
-        "root_token_operator": {"type": "str", "required": True},
-    }
     _requires_connection = True
 
-    def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Check that enough old unseal keys were submitted."""
-        new_keys.request(migration_step.plan(options), product_named(options["product"]), options["gnupg_homes"])
+    @override
+    def step(self, options: Options) -> dict[str, Any]:
+        new_keys.request(options.plan(), product_named(options.product), options.gnupg_homes)
         state = self.call_key_holder({"do": "status"})
         if state["given"] < state["threshold"]:
             raise MigrationError(

@@ -1,11 +1,14 @@
 """Record which nodes have stopped encrypting backups to removed PGP keys, and name the others."""
 
 from contextlib import suppress
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node, observe_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
@@ -15,27 +18,24 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_rec
 _CREDENTIALS = "auth/approle/role/backup/secret-id"  # each node that takes backups has one
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, LoginOptions):
+    removed_keys: list[str]  # These two are results of applied_inventory.
+    outdated_hosts: list[str]
+
+
+class ActionModule(Operation[Options]):
     """Record which nodes have stopped encrypting backups to removed PGP keys, and name the others.
 
     Reads `__backup_recipients`, each node's result of drop_recipients. Returns `problems` for the end of the run. A node
     whose site is down gives only a warning, and stays in the record for a later run. Set `run_once`.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.LOGIN,
-        # These two are results of applied_inventory.
-        "removed_keys": {"type": "list", "elements": "str", "required": True},
-        "outdated_hosts": {"type": "list", "elements": "str", "required": True},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Record which nodes have stopped encrypting backups to removed PGP keys, and name the others."""
-        apis, hosts = arguments.connection(options), options["outdated_hosts"]
-        lacks_keys = {host: self._lacks(host, set(options["removed_keys"])) for host in hosts}
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        apis, hosts = options.connect(), options.outdated_hosts
+        lacks_keys = {host: self._lacks(host, set(options.removed_keys)) for host in hosts}
         done = {host for host in hosts if lacks_keys[host]}
-        with suppress(SecretsError), session.as_operator(options, active_node(apis, patience=0.0)[0]) as server:
+        with suppress(SecretsError), session.as_operator(options.login, active_node(apis, patience=0.0)[0]) as server:
             if None in lacks_keys.values() and not _takes_backups(server):
                 done |= {host for host in hosts if lacks_keys[host] is None}
             self._record(server, done)  # if this fails, the next run checks these nodes again

@@ -1,6 +1,6 @@
 """Test the SSH connection to a host, and say how to proceed if the host is down."""
 
-from typing import Any
+from typing import Any, override
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
@@ -18,6 +18,7 @@ class ActionModule(ActionBase):
     write temporary files, counts as unreachable.
     """
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run a test command on the host."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}

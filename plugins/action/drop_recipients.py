@@ -4,20 +4,29 @@ import base64
 import datetime
 import json
 import sys
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import broken_hosts, declared_operators, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import broken_hosts, declared_operators
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, option
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import operator_record
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 _MODULE_SECONDS = 30  # a host that hangs must not hold back a revocation
 
 
-class ActionModule(Operation):
+class Options(BaseOptions):
+    settings_file: str  # The settings of the backup program on the node.
+    # The operators, each with `name` and `pgp_key_file`.
+    operators: list[dict[str, Any]] = option(variable="vault_cluster_operators")
+    removed_keys: list[str] = []  # These two are `removed_keys` and `allowed_recipients` of applied_inventory.
+    add: list[str] = []
+
+
+class ActionModule(Operation[Options]):
     """Stop encrypting a node's backups to PGP keys that the inventory lacks.
 
     Removes those keys from the settings of the backup program, and installs renewed keys. It adds only the recipients in
@@ -27,19 +36,10 @@ class ActionModule(Operation):
     reasons why a host with recipients lacks a key of the inventory.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "settings_file": {"type": "str", "required": True},  # The settings of the backup program on the node.
-        # The operators, each with `name` and `pgp_key_file`.
-        "operators": {"type": "list", "elements": "dict", "required": True},
-        # These two are `removed_keys` and `allowed_recipients` of applied_inventory.
-        "removed_keys": {"type": "list", "elements": "str", "default": []},
-        "add": {"type": "list", "elements": "str", "default": []},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Stop encrypting a node's backups to PGP keys that the inventory lacks."""
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         host = self.variables["inventory_hostname"]
-        read = self._module("ansible.builtin.slurp", src=options["settings_file"])
+        read = self._module("ansible.builtin.slurp", src=options.settings_file)
         if "content" not in read and "file not found" not in read.get("msg", "").lower():
             return {"changed": False, "msg": f"The backup recipients cannot be read: {read.get('msg', '')}"}
         try:
@@ -49,16 +49,16 @@ class ActionModule(Operation):
             installed = {}
         if not installed:  # without usable settings, the host takes no backups
             return {"changed": False, "recipients": {}, "problems": []}
-        files = declared_operators.by_name(options["operators"], "pgp_key_file")
+        files = declared_operators.by_name(options.operators, "pgp_key_file")
         declared, now = backup_recipients.exports(files), datetime.datetime.now(datetime.UTC)
         problems = []
         try:
             kept, dropped = backup_recipients.updated(
-                installed, declared, now, removed=options["removed_keys"], add=options["add"]
+                installed, declared, now, removed=options.removed_keys, add=options.add
             )
             problems = self._differences(host, kept, declared, files)
             if kept != installed:
-                self._write(options["settings_file"], settings, kept)
+                self._write(options.settings_file, settings, kept)
         except SecretsError as error:
             problems.append(f"The backup recipients on {host} were not updated: {error} Run egi.secrets.deploy.backup.")
             self.warn(problems[-1])

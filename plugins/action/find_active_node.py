@@ -1,25 +1,25 @@
 """Ask the nodes' APIs which node is active."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 
 
-class ActionModule(Operation):
+class ActionModule(Operation[ClusterOptions]):
     """Ask the nodes' APIs which node is active.
 
     It needs neither SSH nor a login. If a majority of the nodes is unsealed, it waits for the end of an election.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER}
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Ask the nodes' APIs which node is active."""
+    @override
+    def operate(self, options: ClusterOptions) -> dict[str, Any]:
         try:
-            leader, _ = active_node(arguments.connection(options), patience=0.0)
+            leader, _ = active_node(options.connect(), patience=0.0)
         except NoLeaderError:
             return {"changed": False, "active": ""}
         return {"changed": False, "active": leader.node.name}

@@ -1,7 +1,7 @@
 """Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
@@ -10,8 +10,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_argument
 class ActionModule(SecretAction):
     """See plugins/modules/host_files.py."""
 
+    @override
     def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run the host_files module, using pipelining so that no secret is written to Ansible's temporary files."""
         files = self._task.args.get("files")
         # The list or its entries may also be JSON strings. Assume that those contain secrets.
         if not isinstance(files, list) or any(not isinstance(file, Mapping) or "secret_content" in file for file in files):

@@ -3,7 +3,7 @@
 import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from typing import Any
+from typing import Any, override
 from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -18,6 +18,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import measure_clock
@@ -38,8 +39,8 @@ class ActionModule(ActionBase):
     task if it cannot be rendered.
     """
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Collect a host's status over SSH, and query its API from the controller in parallel."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
         options: dict[str, Any] = {"groups": self.variables["group_names"]}
@@ -47,7 +48,7 @@ class ActionModule(ActionBase):
         api_query, spares, reachable = None, None, {}
         with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
-                login = login_options.from_environment() | {"login_role": "operator"}
+                login = login_options.from_environment()
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 spares = spare_hosts.Probe(self.variables, ca_file)
@@ -89,7 +90,7 @@ class ActionModule(ActionBase):
         return self._templar.template(self.variables[name])
 
 
-def _query_api(login: dict[str, Any], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
+def _query_api(login: Login, name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
     """Return a node's role (such as active) and clock offset.
 
     For the active node, if credentials are available, also return the lock status in the format of the run_lock module,
@@ -101,13 +102,13 @@ def _query_api(login: dict[str, Any], name: str, url: str, address: str, ca_file
     except SecretsError as error:
         return {"error": str(error)}
     found: dict[str, Any] = {"role": health.role, "clock": [round(offset.middle, 3), round(offset.uncertainty, 3)]}
-    if health.role == "active" and (login["token"] or login["jwt"] or login["agent"]):
+    if health.role == "active" and login.has_credentials:
         try:
             with session.as_operator(login, api) as server:
                 found["lock"] = {"messages": [lock.describe(lock.read(server), health.second)]}
                 with suppress(SecretsError):  # the comparison of the configuration reports an unreadable ledger
                     found["configured_by"] = ledger.configured_by(server)
         except SecretsError as error:
-            if not session.agent_problem(login):  # the lookup has_login reports that
+            if not login.agent_problem:  # the lookup has_login reports that
                 found["lock"] = {"msg": str(error)}
     return found

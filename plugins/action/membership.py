@@ -1,14 +1,29 @@
 """Plan the changes that make the Raft members match the inventory, and remove a peer."""
 
 from dataclasses import asdict
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import membership, membership_server
 
 
-class ActionModule(Operation):
+class Disk(BaseOptions):
+    name: str  # Raft node id.
+    has_data: bool | None = None  # Whether the host's disk holds Raft data. Null if the host is unreachable.
+    damage: dict[str, Any] | None = None  # As `node_state` returns it.
+
+
+class Options(ClusterOptions, LoginOptions):
+    hosts: list[Disk]  # The hosts of the group `vault`. `members` also contains the hosts that are leaving the group.
+    remove: list[str] = []  # Raft node ids that the operator agrees to remove.
+    wipe: bool = False  # Whether the disks of the nodes in `remove` may be wiped if they are not members.
+    act: str = ""  # The peer to remove. If empty, the task only returns the plan.
+    patience: float = 60.0  # Seconds to wait for a temporary condition to end.
+
+
+class ActionModule(Operation[Options]):
     """Plan the changes that make the Raft members match the inventory, and remove a peer.
 
     Compares the Raft configuration and autopilot's reports with the inventory, and returns the necessary changes in order.
@@ -16,38 +31,17 @@ class ActionModule(Operation):
     next change. If the peer is the active node, it steps down first.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.LOGIN,
-        # The hosts of the group `vault`. `members` also contains the hosts that are leaving the group.
-        "hosts": {
-            "type": "list",
-            "elements": "dict",
-            "required": True,
-            "options": {
-                "name": {"type": "str", "required": True},  # Raft node id.
-                "has_data": {"type": "bool"},  # Whether the host's disk holds Raft data. Null if the host is unreachable.
-                "damage": {"type": "dict"},  # As `node_state` returns it.
-            },
-        },
-        "remove": {"type": "list", "elements": "str", "default": []},  # Raft node ids that the operator agrees to remove.
-        # Whether the disks of the nodes in `remove` may be wiped if they are not members.
-        "wipe": {"type": "bool", "default": False},
-        "act": {"type": "str", "default": ""},  # The peer to remove. If empty, the task only returns the plan.
-        "patience": {"type": "float", "default": 60.0},  # Seconds to wait for a temporary condition to end.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Plan the changes that make the Raft members match the inventory, and remove a peer."""
-        known = frozenset([*(options["members"] or []), *(node["name"] for node in options["nodes"])])
-        request = membership.Request(tuple(options["remove"]), options["wipe"], known)
-        inputs = membership_server.Inputs(options, arguments.connection(options), options["hosts"], request)
-        if options["act"] and not self.check_mode:
-            membership_server.remove_member(inputs, options["act"])
-        plan = membership_server.make_plan(inputs, 0.0 if options["act"] else options["patience"])
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        known = frozenset([*(options.members or []), *(node["name"] for node in options.nodes)])
+        request = membership.Request(tuple(options.remove), options.wipe, known)
+        inputs = membership_server.Inputs(options.login, options.connect(), list(map(asdict, options.hosts)), request)
+        if options.act and not self.check_mode:
+            membership_server.remove_member(inputs, options.act)
+        plan = membership_server.make_plan(inputs, 0.0 if options.act else options.patience)
         last = plan.steps[-1]
         result = {
-            "changed": bool(options["act"]),
+            "changed": bool(options.act),
             "plan": membership.describe(plan.steps),
             "next": asdict(plan.steps[0]),
             "removals": [step.name for step in plan.steps if step.kind is membership.Kind.REMOVE],
@@ -55,6 +49,6 @@ class ActionModule(Operation):
             "notes": list(plan.notes),
             "peers": list(plan.peers),
         }
-        if last.kind is not membership.Kind.DONE and not options["act"]:
+        if last.kind is not membership.Kind.DONE and not options.act:
             return {"failed": True, "msg": " ".join([last.why, *plan.notes]), **result}
         return result

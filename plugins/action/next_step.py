@@ -1,27 +1,28 @@
 """Print the next step of the first key ceremony, and which operator must run it."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible.plugins.action import ActionBase
-
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import next_step
 
 
-class ActionModule(ActionBase):
+class Options(BaseOptions):
+    nodes: list[dict[str, Any]]  # From the result of `unseal`.
+    root_token: dict[str, Any]  # From the result of `initialise`.
+
+
+class ActionModule(Action[Options]):
     """Print the next step of the first key ceremony, and who must take it."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "nodes": {"type": "list", "elements": "dict", "required": True},  # From the result of `unseal`.
-        "root_token": {"type": "dict", "required": True},  # From the result of `initialise`.
-    }
     _requires_connection = False
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Print the next step of the first key ceremony, and which operator must run it."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, options = self.validate_argument_spec(self.OPTIONS)
-        token = options["root_token"]
-        message = next_step.message(options["nodes"], token["operator"] if token["state"] == "valid" else "")
+        options = self.read_options()
+        token = options.root_token
+        message = next_step.message(options.nodes, token["operator"] if token["state"] == "valid" else "")
         terminal.say(message)
         return result | {"changed": False, "msg": message}

@@ -2,19 +2,29 @@
 
 import datetime as dt
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.snapshots import snapshots
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr, option
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import GnupgOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import pgp
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import plain_snapshot, restore_plan
 
 
-class ActionModule(Operation):
+class Options(GnupgOptions):
+    backup: PathStr  # The encrypted backup on the controller, or a plain snapshot, for which `bundle_file` has the keys.
+    directory: PathStr  # Directory for the opened backup. Created with mode 0700.
+    # The controller's unseal bundle. It must have the keys of the backup, since a stolen host could have sent a backup
+    # with other keys.
+    bundle_file: PathStr = option(variable="vault_cluster_bundle_file")
+    bundle_id: str = ""  # ID of an unseal bundle whose keys an operator has compared.
+
+
+class ActionModule(Operation[Options]):
     """Decrypt a backup on the controller.
 
     Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
@@ -22,33 +32,22 @@ class ActionModule(Operation):
     `directory` in check mode too.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        # The encrypted backup on the controller, or a plain snapshot, for which `bundle_file` has the keys.
-        "backup": {"type": "path", "required": True},
-        "directory": {"type": "path", "required": True},  # Directory for the opened backup. Created with mode 0700.
-        # The controller's unseal bundle. It must have the keys of the backup, since a stolen host could have sent a backup
-        # with other keys.
-        "bundle_file": {"type": "path", "required": True},
-        "bundle_id": {"type": "str", "default": ""},  # ID of an unseal bundle whose keys an operator has compared.
-        "gnupg_homes": {"type": "list", "elements": "str", "default": [""]},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Decrypt a backup on the controller."""
-        directory = Path(options["directory"])
-        bundle_file = Path(options["bundle_file"]).expanduser()
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        directory = Path(options.directory)
+        bundle_file = Path(options.bundle_file).expanduser()
         current = bundles.read(bundle_file)
         try:
             directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-            backup, file = Path(options["backup"]), directory / package.BUNDLE
+            backup, file = Path(options.backup), directory / package.BUNDLE
             if plain_snapshot.is_snapshot(backup):
-                manifest = plain_snapshot.unpack(backup, directory, bundle_file, options["bundle_id"])
+                manifest = plain_snapshot.unpack(backup, directory, bundle_file, options.bundle_id)
             else:
-                manifest = _unpack(backup, directory, options["gnupg_homes"])
+                manifest = _unpack(backup, directory, options.gnupg_homes)
             bundle = bundles.restored(
                 bundles.parse(file.read_text(), "in the backup", bundles.USE_ANOTHER_BACKUP),
                 current.bundle if current else None,
-                options["bundle_id"],
+                options.bundle_id,
             )
             file.write_text(bundle.render())
             if current and current.bundle.is_of_same_cluster(bundle):
@@ -62,7 +61,7 @@ class ActionModule(Operation):
             whole.unlink()
             approles = snapshots.approles(snapshot)
         except (BackupError, OSError) as error:
-            return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
+            return {"failed": True, "msg": f"{options.backup} cannot be restored: {error}"}
         return {
             "changed": True,
             "snapshot": str(snapshot),

@@ -2,12 +2,13 @@
 
 import shlex
 from collections.abc import Sequence
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 
 _APT_CACHE_MAX_AGE = 600  # seconds; long enough for all roles in a run to share one `apt update`
 _ABSENT_STATES = ("not-installed", "config-files")  # package states in dpkg-query(1)
@@ -27,7 +28,12 @@ pgrep -x 'chronyd|ntpd|ntp-daemon|phc2sys' > /dev/null && echo other
 _SKIP_TIMESYNCD_STATES = {"enabled", "masked", "other"}
 
 
-class ActionModule(ActionBase):
+class Options(BaseOptions):
+    names: list[str]  # Names of the packages, without versions or patterns.
+    start_services: bool = True  # Whether the packages may start their services.
+
+
+class ActionModule(Action[Options]):
     """Install the Debian packages that a host does not have.
 
     Asks dpkg first, and runs `ansible.builtin.apt` only if a package is missing. So a host that has its packages can be
@@ -37,19 +43,13 @@ class ActionModule(ActionBase):
     that is only a warning.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        # Names of the packages, without versions or patterns.
-        "names": {"type": "list", "elements": "str", "required": True},
-        "start_services": {"type": "bool", "default": True},  # Whether the packages may start their services.
-    }
-
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Install the Debian packages that a host does not have."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, options = self.validate_argument_spec(self.OPTIONS)
-        names = [name for name in options["names"] if name != _TIME_DAEMON]
-        result |= self._install(names, task_vars, start_services=options["start_services"])
-        if _TIME_DAEMON in options["names"] and not result.get("failed"):
+        options = self.read_options()
+        names = [name for name in options.names if name != _TIME_DAEMON]
+        result |= self._install(names, task_vars, start_services=options.start_services)
+        if _TIME_DAEMON in options.names and not result.get("failed"):
             outcome = self._ensure_time_service(task_vars)
             if outcome.get("failed"):  # only warn, so that a mirror outage does not block repairs
                 terminal.warn(

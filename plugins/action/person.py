@@ -4,11 +4,14 @@ import json
 import sys
 from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors, session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
@@ -22,7 +25,23 @@ _SHOWN = 10  # maximum number of wrapped responses that are listed
 _MAX_REASON_BYTES = 200
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, LoginOptions):
+    # Subject at Check-in, or the name of an operator. To block or unblock, you can also give a shortened subject or an
+    # entity ID.
+    person: str
+    # New state of the user. `removed` deletes the user's folder and entities. A user who was blocked stays blocked.
+    state: Literal["blocked", "unblocked", "removed"]
+    why: str = ""  # Reason for a block, which the status shows.
+    # Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
+    all_wrapped: bool = False
+    # For a removal: `name`, `taken` and `received` of the newest verified backup, as `secrets-backup status` lists them.
+    backup: dict[str, Any] = {}
+    subjects: list[str] = ["*"]  # Patterns of the subjects that can log in.
+    people: list[dict[str, Any]] = []  # `name` and `subject` of each operator.
+    login_role: str = "configurator"
+
+
+class ActionModule(Operation[Options]):
     """Block, unblock or remove a user.
 
     A block disables every login of the user, including auth methods that they have never used, and revokes their tokens and
@@ -31,41 +50,25 @@ class ActionModule(Operation):
     is implemented by the method of the same name.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        # Subject at Check-in, or the name of an operator. To block or unblock, you can also give a shortened subject or an
-        # entity ID.
-        "person": {"type": "str", "required": True},
-        # New state of the user. `removed` deletes the user's folder and entities. A user who was blocked stays blocked.
-        "state": {"type": "str", "required": True, "choices": ["blocked", "unblocked", "removed"]},
-        "why": {"type": "str", "default": ""},  # Reason for a block, which the status shows.
-        # Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
-        "all_wrapped": {"type": "bool", "default": False},
-        # For a removal: `name`, `taken` and `received` of the newest verified backup, as `secrets-backup status` lists them.
-        "backup": {"type": "dict", "default": {}},
-        "subjects": {"type": "list", "elements": "str", "default": ["*"]},  # Patterns of the subjects that can log in.
-        "people": {"type": "list", "elements": "dict", "default": []},  # `name` and `subject` of each operator.
-        "login_role": {"type": "str", "default": "configurator"},
-    }
-
-    def operate(self, options: dict[str, Any]) -> Result:
+    @override
+    def operate(self, options: Options) -> Result:
         """Find the user, and apply the requested state."""
-        state, subjects = options["state"], {each["name"]: each["subject"].strip() for each in options["people"]}
-        user = subjects.get(options["person"].strip(), options["person"].strip())
+        state, subjects = options.state, {each["name"]: each["subject"].strip() for each in options.people}
+        user = subjects.get(options.person.strip(), options.person.strip())
         if not user:
             raise UserError("No user is given. Add -e person=<subject at Check-in>. Nothing was changed.")
-        if len(options["why"].encode()) > _MAX_REASON_BYTES:
+        if len(options.why.encode()) > _MAX_REASON_BYTES:
             raise UserError(f"why has more than {_MAX_REASON_BYTES} bytes. Write a shorter reason. Nothing was changed.")
-        leader, health = active_node(arguments.connection(options))
-        with session.as_operator(options, leader) as server:
-            self.subject = blocks.subject_of(server, user, options["subjects"], urgent=state == "blocked")
+        leader, health = active_node(options.connect())
+        with session.as_operator(options.login, leader) as server:
+            self.subject = blocks.subject_of(server, user, options.subjects, urgent=state == "blocked")
             token = server.read("auth/token/lookup-self") or {}
             operator = str(token.get("display_name")).removeprefix("jwt-")
             is_own = self.subject == operator or (
                 self.subject.lower() == operator.lower()
                 and any(each["id"] == token["entity_id"] for each in blocks.entities_of(server, self.subject).values())
             )
-            expected = self._predict_result(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
+            expected = self._predict_result(server, state, all_wrapped=options.all_wrapped) if self.check_mode else {}
             if self.check_mode and state != "unblocked":
                 expected["messages"] += approles.notes_for_user(server, self.subject)
         if state == "removed" and self.subject != user:
@@ -80,11 +83,11 @@ class ActionModule(Operation):
         self.reason = {
             "by": next((name for name, subject in subjects.items() if subject == operator), operator),
             "since": f"{datetime.fromtimestamp(health.second, UTC):%Y-%m-%d %H:%M} UTC",
-            "why": " ".join(options["why"].split()) or "no reason given",
+            "why": " ".join(options.why.split()) or "no reason given",
         }
         policy = blocks.POLICY + accessors.POLICY + approles.POLICY
         policy += folders.removal_policy(self.subject) if state == "removed" else ""
-        result: Result = permissions.run_with(options, leader, self.subject, policy, getattr(self, state))
+        result: Result = permissions.run_with(options.login, leader, self.subject, policy, getattr(self, state))
         return {"subject": self.subject, "state": state} | result
 
     def _predict_result(self, server: Server, state: str, *, all_wrapped: bool) -> Result:
@@ -105,7 +108,7 @@ class ActionModule(Operation):
     def blocked(self, server: Server) -> Result:
         """Block the user."""
         block = blocks.block(server, self.subject, self.reason, replaces=blocks.REMOVAL)
-        ended = tokens.revoke_all(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
+        ended = tokens.revoke_all(server, self.subject, block.entities, all_wrapped=self.options.all_wrapped)
         changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
         messages = list(self._report(block, ended, approles.notes_for_user(server, self.subject)))
         messages[1:1] = blocks.namesake_warnings(server, self.subject)
@@ -144,7 +147,7 @@ class ActionModule(Operation):
             return {"changed": False, "messages": [nothing, *of_approles]}
         by_hand = blocks.is_blocked(server, subject)
         reason = self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL}
-        if (backup := self.options["backup"]) and not is_empty:
+        if (backup := self.options.backup) and not is_empty:
             reason[blocks.BACKUP] = json.dumps({key: backup[key] for key in ("name", "taken", "received")})
         block = blocks.block(server, subject, reason)
         # An interrupted run may have recorded its backup. Later backups lack the secrets that it has deleted.

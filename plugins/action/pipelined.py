@@ -1,12 +1,19 @@
 """Run a module that has a secret in its options."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
 
 
-class ActionModule(SecretAction):
+class Options(BaseOptions):
+    # Fully qualified name of a module that works without an action plugin, which excludes `copy` and `template`.
+    module: str
+    options: dict[str, Any]
+
+
+class ActionModule(SecretAction[Options]):
     """Run a module that has a secret in its options.
 
     Turns pipelining on for this task, so that Ansible writes the options to no file. Fails before anything is sent if that
@@ -15,15 +22,9 @@ class ActionModule(SecretAction):
     mode to `module`, which may not support it.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        # Fully qualified name of a module that works without an action plugin, which excludes `copy` and `template`.
-        "module": {"type": "str", "required": True},
-        "options": {"type": "dict", "required": True},
-    }
-
+    @override
     def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run a module that has a secret in its options."""
-        _, args = self.validate_argument_spec(self.OPTIONS)
+        args = self.read_options()
         pipelining.require(self._connection)
         variables = task_vars | pipelining.NO_JOURNAL
-        return dict(self._execute_module(args["module"], dict(args["options"]), task_vars=variables))
+        return dict(self._execute_module(args.module, dict(args.options), task_vars=variables))

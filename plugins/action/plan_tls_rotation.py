@@ -1,25 +1,26 @@
 """Decide on the next step of a change of certificates or CAs."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs, tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 
 
-class ActionModule(Operation):
+class Options(BaseOptions):
+    listeners: list[dict[str, Any]]  # From `tls_listeners`.
+    older: bool = False  # Whether certificates may be older than the served ones.
+
+
+class ActionModule(Operation[Options]):
     """Decide on the next step of a change of certificates or CAs.
 
     Reads what the role `tls_rotation` has registered, and connects from the task's host to Check-in and the DynDNS service.
     Fails if a client could not connect after the step. Changes nothing.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "listeners": {"type": "list", "elements": "dict", "required": True},  # From `tls_listeners`.
-        "older": {"type": "bool", "default": False},  # Whether certificates may be older than the served ones.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Decide on the next step of a change of certificates or CAs."""
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         members = self.variables["groups"]["vault"]
         absent = [name for name in members if name not in self.variables["ansible_play_hosts"]]
         nodes = self.hosts([name for name in members if name not in absent])
@@ -33,7 +34,7 @@ class ActionModule(Operation):
             if result.get("failed"):
                 return result
             external.append(result | {"item": service})
-        plan = tls_rotation.next_step(nodes, options["listeners"], new, vms, external, older=options["older"], absent=absent)
+        plan = tls_rotation.next_step(nodes, options.listeners, new, vms, external, older=options.older, absent=absent)
         if plan["problems"]:
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
         return {"changed": False, **plan}

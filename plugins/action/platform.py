@@ -1,6 +1,6 @@
 """Check the host's platform. If the check fails or cannot run, list the supported platforms in the error."""
 
-from typing import Any
+from typing import Any, override
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
@@ -17,8 +17,8 @@ SUPPORTED_PLATFORMS_HINT = (
 class ActionModule(ActionBase):
     """See plugins/modules/platform.py."""
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Check the host's platform. If the check fails or cannot run, list the supported platforms in the error."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         try:
             result |= self._execute_module(task_vars=task_vars)

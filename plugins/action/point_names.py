@@ -1,49 +1,51 @@
 """Update the DNS records of the generic names directly, for use while no failover checkers are running."""
 
 from functools import partial
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DnsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, parse
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointing
 
 
-class ActionModule(Operation):
+class Options(BaseOptions):
+    names: dict[str, Any]  # The checkers' `settings` and the `dyndns_ca`.
+    host_secrets: dict[str, Any] = {}  # The host secret of each generic name.
+    addresses: dict[str, Any] | None = None  # The address for each generic name. Default is that of its first candidate.
+
+
+class ActionModule(Operation[Options]):
     """Point the generic names at addresses while no failover checkers run.
 
     It sends the updates from the task's host, and waits until all DNS servers have them. It needs no login.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "names": {"type": "dict", "required": True},  # The checkers' `settings` and the `dyndns_ca`.
-        "host_secrets": {"type": "dict", "default": {}},  # The host secret of each generic name.
-        "addresses": {"type": "dict"},  # The address for each generic name. Default is that of its first candidate.
-    }
     _requires_connection = True
 
-    def secrets(self, options: dict[str, Any]) -> list[str]:
+    @override
+    def secrets(self, options: Options) -> list[str]:
         """Return the host secrets."""
-        return list(map(str, options["host_secrets"].values()))
+        return list(map(str, options.host_secrets.values()))
 
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Update the DNS records of the generic names directly, for use while no failover checkers are running."""
-        settings = options["names"]["settings"]
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        settings = options.names["settings"]
         if not settings:
             message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."
             return {"changed": False, "message": message}
         names = parse(pointing.with_usable_urls(settings)).names
         wanted = {name.name: [settings["sites"][site]["address"] for site in name.candidates] for name in names}
-        if options["addresses"] is not None:
-            wanted = {name: [address] for name, address in options["addresses"].items()}
+        if options.addresses is not None:
+            wanted = {name: [address] for name, address in options.addresses.items()}
         moved = pointing.point(names, wanted, partial(self._update, options), check_mode=self.check_mode)
         verb = "Would be moved" if self.check_mode else "Moved"
         return {"changed": bool(moved), "message": f"{verb}: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
 
-    def _update(self, options: dict[str, Any], name: Name, address: str) -> None:
+    def _update(self, options: Options, name: Name, address: str) -> None:
         request = {"url": name.dyndns.url, "host": name.dyndns.host, "connect_address": name.dyndns.address}
-        request |= {"ca": options["names"]["dyndns_ca"], "secret": options["host_secrets"][name.name]}
+        request |= {"ca": options.names["dyndns_ca"], "secret": options.host_secrets[name.name]}
         result = self.run_on_host("egi.secrets.dyndns_update", request | {"address": address}, secret=True)
         if result.get("failed") or result.get("unreachable"):
             raise DnsError(f"{name.name} was not moved: {result['msg']}. Correct this, and run this again.")

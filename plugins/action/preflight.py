@@ -1,36 +1,36 @@
 """Check nodes, clocks, threshold and the operators' PGP keys."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, OperatorOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import preflight
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, OperatorOptions):
+    key_min_days: float = option(variable="vault_cluster_key_min_days", default=90.0)
+    # Seconds that the clocks of two members may differ.
+    max_clock_offset: float = option(variable="vault_cluster_max_clock_offset", default=1.0)
+
+
+class ActionModule(Operation[Options]):
     """Check nodes, clocks, threshold and the operators' PGP keys.
 
     Reports everything that would make an initialisation fail, all at once. Changes nothing. Once the cluster is initialised,
     problems with a node, a clock or a key are warnings, so that the other nodes can still be unsealed.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.OPERATORS,
-        "key_min_days": {"type": "float", "default": 90.0},
-        "max_clock_offset": {"type": "float", "default": 1.0},  # Seconds that the clocks of two members may differ.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Check nodes, clocks, threshold and the operators' PGP keys."""
-        states = self.node_states(options["members"])
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        states = self.node_states(options.members)
         report = preflight.run(
-            arguments.connection(options),
-            arguments.operators(options),
-            options["threshold"],
-            key_min_days=options["key_min_days"],
-            max_clock_offset=options["max_clock_offset"],
+            options.connect(),
+            options.share_holders(),
+            options.threshold,
+            key_min_days=options.key_min_days,
+            max_clock_offset=options.max_clock_offset,
             damaged=damage.by_node(states),
             hosts=states,
         )

@@ -1,11 +1,19 @@
 """Replace the key shares of a cluster, one step at a time."""
 
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    AutoUnsealOptions,
+    ClusterOptions,
+    KeyOptions,
+    LoginOptions,
+    OperatorOptions,
+    ProductOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
@@ -20,7 +28,20 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import (
 )
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, KeyOptions, OperatorOptions, AutoUnsealOptions, LoginOptions, ProductOptions):
+    # `begin` starts a rekey, or finds out how far an earlier one has come. `give` submits old shares. `verify` submits
+    # new shares, all but the last one needed. `close` submits that one, which makes the new shares valid.
+    # `check` is optional, and changes and returns nothing. It fails if a rekey is needed but `safe_nodes` is empty.
+    step: Literal["check", "begin", "give", "verify", "close"]
+    key_min_days: float = option(variable="vault_cluster_key_min_days", default=90.0)
+    # Raft node ids of the nodes whose server has initialised the cluster or was started with its data. Another one may
+    # not store the new threshold. The step `begin` makes one of them active, and shares are sent only to them.
+    # The entry point `rekey-step` of the role `vault_cluster` finds them.
+    safe_nodes: list[str]
+    anew: bool = False  # Generate new shares even if the bundle matches the declaration.
+
+
+class ActionModule(Operation[Options]):
     """Replace the key shares of a cluster, one step at a time.
 
     If `operators`, their keys or `threshold` differ from the unseal bundle, the server generates new shares, encrypts them
@@ -32,55 +53,36 @@ class ActionModule(Operation):
     threshold of shares, encrypted to the key that the role `auto_unseal` has read from the node.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.KEYS,
-        **specs.OPERATORS,
-        **specs.AUTO_UNSEAL,
-        **specs.LOGIN,
-        **specs.PRODUCT,
-        # `begin` starts a rekey, or finds out how far an earlier one has come. `give` submits old shares. `verify` submits
-        # new shares, all but the last one needed. `close` submits that one, which makes the new shares valid.
-        # `check` is optional, and changes and returns nothing. It fails if a rekey is needed but `safe_nodes` is empty.
-        "step": {"type": "str", "required": True, "choices": ["check", "begin", "give", "verify", "close"]},
-        "key_min_days": {"type": "float", "default": 90.0},
-        # Raft node ids of the nodes whose server has initialised the cluster or was started with its data. Another one may
-        # not store the new threshold. The step `begin` makes one of them active, and shares are sent only to them.
-        # The entry point `rekey-step` of the role `vault_cluster` finds them.
-        "safe_nodes": {"type": "list", "elements": "str", "required": True},
-        "anew": {"type": "bool", "default": False},  # Generate new shares even if the bundle matches the declaration.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Replace the key shares of a cluster, one step at a time."""
-        hosts = self.hosts() if options["auto_unseal"] else []
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        hosts = self.hosts() if options.auto_unseal else []
         public = {str(host["vault_node_id"]): str(host.get("auto_unseal_public_key", "")) for host in hosts}
         public = {name: public[name] for name in node_holders.declared(public)}
-        if options["step"] == "check":
-            if options["safe_nodes"] == [] and not self.check_mode and _needs_new_rekey(options, tuple(public)):
-                apis = arguments.connection(options)
-                raise _restart_needed_error(product_named(options["product"]), _next_leader(options, active_node(apis)[0]))
+        if options.step == "check":
+            if options.safe_nodes == [] and not self.check_mode and _needs_new_rekey(options, tuple(public)):
+                apis = options.connect()
+                raise _restart_needed_error(product_named(options.product), _next_leader(options, active_node(apis)[0]))
             return {"changed": False}
         keys_missing = self.check_mode and not all(public.values())  # check mode does not create the auto-unseal keys
         request = rekey.Request(
-            arguments.operators(options),
-            options["threshold"],
-            options["key_min_days"],
-            options["bundle_file"],
-            options["gnupg_homes"],
-            options["anew"],
-            node_holders.load({} if keys_missing else public, options["threshold"], risk_accepted=options["risk_accepted"]),
-            options["safe_nodes"],
+            options.share_holders(),
+            options.threshold,
+            options.key_min_days,
+            options.bundle_file,
+            options.gnupg_homes,
+            options.anew,
+            node_holders.load({} if keys_missing else public, options.threshold, risk_accepted=options.risk_accepted),
+            options.safe_nodes,
             backup_recipients.after_rekey(self._backup_recipients()),
         )
-        product, apis = product_named(options["product"]), arguments.connection(options)
+        product, apis = product_named(options.product), options.connect()
         try:
-            outcome = rekey.run(options, product, apis, request, options["step"], check_mode=self.check_mode)
+            outcome = rekey.run(options.login, product, apis, request, options.step, check_mode=self.check_mode)
         except rekey.UnsafeLeaderError:
-            if options["step"] != "begin":
+            if options.step != "begin":
                 raise
             moved = _move_leadership(options, product, apis)
-            outcome = rekey.run(options, product, apis, request, "begin", check_mode=False)
+            outcome = rekey.run(options.login, product, apis, request, "begin", check_mode=False)
             outcome.changed, outcome.messages = True, [moved, *outcome.messages]
         if outcome.cancelled:
             self.warn(outcome.cancelled)
@@ -96,9 +98,9 @@ class ActionModule(Operation):
             "retired": outcome.retired.render() if outcome.retired else "",
             "root_token": root_token.state(outcome.bundle),
             "replaces_keys": outcome.replaces_keys or keys_missing,
-            "finished": options["step"] == "close" and outcome.bundle.pending is None and bool(outcome.bundle.replaces),
+            "finished": options.step == "close" and outcome.bundle.pending is None and bool(outcome.bundle.replaces),
             "messages": outcome.messages,
-            "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
+            "diff": diff(outcome.before.summary(), outcome.bundle.summary(), options.bundle_file),
         }
 
     def _backup_recipients(self) -> dict[str, Any]:
@@ -107,20 +109,20 @@ class ActionModule(Operation):
         return {name: hostvars[name].get("__backup_recipients") for name in self.variables["groups"]["vault"]}
 
 
-def _needs_new_rekey(options: dict[str, Any], nodes: tuple[str, ...]) -> bool:
+def _needs_new_rekey(options: Options, nodes: tuple[str, ...]) -> bool:
     """Return True if a new rekey definitely has to be started. This check does not need the nodes' auto-unseal keys."""
-    current = bundle.require(options["bundle_file"])
-    plan = initialise.Plan(current.cluster_name, arguments.operators(options), options["threshold"], "", nodes)
-    return current.pending is None and bool(options["anew"] or initialise.compare_with_inventory(current, plan))
+    current = bundle.require(options.bundle_file)
+    plan = initialise.Plan(current.cluster_name, options.share_holders(), options.threshold, "", nodes)
+    return current.pending is None and bool(options.anew or initialise.compare_with_inventory(current, plan))
 
 
-def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api]) -> str:
+def _move_leadership(options: Options, product: Product, apis: list[Api]) -> str:
     """Move the leadership to one of `safe_nodes`, which are known to store a new threshold. Return a message.
 
     If that fails, raise an error that tells the operator which node to restart.
     """
-    *earlier, leader = leadership.move_to(options, apis, options["safe_nodes"])
-    if leader in options["safe_nodes"]:
+    *earlier, leader = leadership.move_to(options.login, apis, options.safe_nodes)
+    if leader in options.safe_nodes:
         return f"{leader} was made active for the rekey, because it was started with the cluster's data."
     if earlier:
         # The leadership only alternates between the last two leaders, so ask to restart the one that is now a standby.
@@ -128,8 +130,8 @@ def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api])
     raise _restart_needed_error(product, _next_leader(options, next(api for api in apis if api.node.name == leader)))
 
 
-def _next_leader(options: dict[str, Any], leader: Api) -> str:
-    with session.as_operator(options, leader) as server:
+def _next_leader(options: Options, leader: Api) -> str:
+    with session.as_operator(options.login, leader) as server:
         return leadership.successor(server)
 
 

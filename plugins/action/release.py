@@ -2,15 +2,35 @@
 
 import subprocess
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ProductOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release, releases, upstream
 
 
-class ActionModule(Operation):
+class Options(ProductOptions):
+    version: str
+    binary: str  # Name of the binary in the release.
+    source: Literal["upstream", "pypi", "archive", "deb", "file"]
+    location: str  # Package name, URL, or path of a binary.
+    checksum: str  # SHA-256 of the release in hexadecimal. May be empty for `upstream`.
+    signature_url: str = ""  # Detached OpenPGP signature. Empty for none.
+    signed_url: str = ""  # URL of the signed list of checksums if the release itself is not signed.
+    signing_key_file: PathStr | None = None  # Public key that must have made the signature.
+    key_url: str = ""  # For the source `upstream`: URL of the public key.
+    fingerprint: str = ""  # For the source `upstream`, the fingerprint of the key that must have signed the release.
+    architecture: str = "amd64"  # For the source `upstream`, the CPU architecture as it appears in the file name.
+    newest_url: str = ""  # URL as in `vault_newest_release_url`. The task warns if it reports a newer release.
+    advice: str = ""  # Text that is added to the message if the download or its verification fails.
+    cache_dir: PathStr  # Directory for verified releases. Created with mode 0700.
+
+
+class ActionModule(Operation[Options]):
     """Download a server release to the controller, and verify it.
 
     Downloads a release of OpenBao or HashiCorp Vault, verifies its checksum and any declared signature, and unpacks the
@@ -18,57 +38,32 @@ class ActionModule(Operation):
     because the check of the hosts needs the binary.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "product": {"type": "str", "choices": ["openbao", "vault"], "required": True},
-        "version": {"type": "str", "required": True},
-        "binary": {"type": "str", "required": True},  # Name of the binary in the release.
-        "source": {"type": "str", "choices": ["upstream", "pypi", "archive", "deb", "file"], "required": True},
-        "location": {"type": "str", "required": True},  # Package name, URL, or path of a binary.
-        "checksum": {"type": "str", "required": True},  # SHA-256 of the release in hexadecimal. May be empty for `upstream`.
-        "signature_url": {"type": "str", "default": ""},  # Detached OpenPGP signature. Empty for none.
-        # URL of the signed list of checksums if the release itself is not signed.
-        "signed_url": {"type": "str", "default": ""},
-        "signing_key_file": {"type": "path"},  # Public key that must have made the signature.
-        "key_url": {"type": "str", "default": ""},  # For the source `upstream`: URL of the public key.
-        # For the source `upstream`, the fingerprint of the key that must have signed the release.
-        "fingerprint": {"type": "str", "default": ""},
-        # For the source `upstream`, the CPU architecture as it appears in the file name.
-        "architecture": {"type": "str", "default": "amd64"},
-        # URL as in `vault_newest_release_url`. The task warns if it reports a newer release.
-        "newest_url": {"type": "str", "default": ""},
-        # Text that is added to the message if the download or its verification fails.
-        "advice": {"type": "str", "default": ""},
-        "cache_dir": {"type": "path", "required": True},  # Directory for verified releases. Created with mode 0700.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Download a server release to the controller, and verify it."""
-        if options["newest_url"]:
-            self._warn_if_old(options["version"], options["newest_url"], options["product"])
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        if options.newest_url:
+            self._warn_if_old(options.version, options.newest_url, options.product)
         signature = None
-        if options["signature_url"]:
-            if not options["signing_key_file"]:
+        if options.signature_url:
+            if not options.signing_key_file:
                 message = "vault_server_signature_url is set without vault_server_signing_key_file: set both."
                 return {"failed": True, "msg": message}
-            signature = releases.Signature(
-                options["signature_url"], Path(options["signing_key_file"]), options["signed_url"]
-            )
+            signature = releases.Signature(options.signature_url, Path(options.signing_key_file), options.signed_url)
         release = releases.Release(
-            product=options["product"],
-            version=options["version"],
-            source=options["source"],
-            location=options["location"],
-            sha256=options["checksum"].lower(),
-            binary=options["binary"],
+            product=options.product,
+            version=options.version,
+            source=options.source,
+            location=options.location,
+            sha256=options.checksum.lower(),
+            binary=options.binary,
             signature=signature,
         )
         try:
             if release.source == "upstream":
-                publisher = upstream.Publisher(options["key_url"], options["fingerprint"])
-                release = upstream.archive(release, publisher, options["architecture"], Path(options["cache_dir"]))
-            obtained = releases.obtain(release, Path(options["cache_dir"]))
+                publisher = upstream.Publisher(options.key_url, options.fingerprint)
+                release = upstream.archive(release, publisher, options.architecture, Path(options.cache_dir))
+            obtained = releases.obtain(release, Path(options.cache_dir))
         except (releases.ReleaseError, OSError, subprocess.SubprocessError) as error:
-            return {"failed": True, "msg": f"{error} {options['advice']}".strip()}
+            return {"failed": True, "msg": f"{error} {options.advice}".strip()}
         if obtained.warning:
             self.warn(obtained.warning)
         return {

@@ -1,8 +1,13 @@
 """Unseal the restored copy of the old Vault with its old keys, and rekey it to PGP-encrypted shares."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step, specs
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, NewClusterOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    CeremonyOptions,
+    ProductOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
     adoption,
     new_keys,
@@ -10,7 +15,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import audit
 
 
-class ActionModule(migration_step.MigrationStep):
+class Options(NewClusterOptions, CeremonyOptions, ProductOptions):
+    node_snapshot: str  # Path of the restored snapshot on that node.
+    socket: str  # Path of the server's socket on that node.
+    target: dict[str, Any]  # The new service: `version`, `objects`, `subjects`, `issuer` …
+    audit: list[dict[str, Any]] = []  # Audit devices to enable through the API.
+
+
+class ActionModule(MigrationStep[Options]):
     """Unseal a restored copy with the old keys, and replace them by PGP shares.
 
     It also revokes the old root tokens, and prepares the old roles, policies and groups for `egi.secrets.site`. Delegate it
@@ -18,31 +30,19 @@ class ActionModule(migration_step.MigrationStep):
     results.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.OPERATORS,
-        **specs.PRODUCT,
-        **specs.GNUPG,
-        "node_snapshot": {"type": "str", "required": True},  # Path of the restored snapshot on that node.
-        "socket": {"type": "str", "required": True},  # Path of the server's socket on that node.
-        "cluster_name": {"type": "str", "required": True},
-        "root_token_operator": {"type": "str", "required": True},
-        "target": {"type": "dict", "required": True},  # The new service: `version`, `objects`, `subjects`, `issuer` …
-        "audit": {"type": "list", "elements": "dict", "default": []},  # Audit devices to enable through the API.
-    }
     _requires_connection = True
 
-    def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Unseal the restored copy of the old Vault with its old keys, and rekey it to PGP-encrypted shares."""
-        plan, target = migration_step.plan(options), migration_step.target(options)
-        keys = new_keys.request(plan, target.product, options["gnupg_homes"])
+    @override
+    def step(self, options: Options) -> dict[str, Any]:
+        plan, target = options.plan(), migration_step.target(options.product, options.target)
+        keys = new_keys.request(plan, target.product, options.gnupg_homes)
         if self.check_mode:
             return {"changed": True}
-        paths = {"snapshot": options["node_snapshot"], "socket": options["socket"]}
+        paths = {"snapshot": options.node_snapshot, "socket": options.socket}
         converted = self.call_key_holder({"do": "convert", **paths, **keys})
         bundle = new_keys.bundle_of(plan, converted)
-        with migration_step.root_login(options, bundle) as server:
-            audit.enable(server, options["audit"], check_mode=False)
+        with options.root_login(bundle) as server:
+            audit.enable(server, options.audit, check_mode=False)
             adoption.adopt(server, target, converted["tokens"])
         message = f"{converted['revoked']} old root tokens are revoked. {len(converted['tokens'])} other tokens are valid."
         return {"changed": True, "bundle": bundle.render(), "message": message}

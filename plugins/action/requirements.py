@@ -5,7 +5,7 @@ import re
 import shutil
 import sys
 from pathlib import Path
-from typing import Any
+from typing import Any, override
 
 from ansible.plugins.action import ActionBase
 
@@ -31,6 +31,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
+    @override
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Check that the required Python packages and gpg are installed on the controller."""
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -1,17 +1,29 @@
 """Exchange the root token from generate_root for one that expires, or revoke it."""
 
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    KeyOptions,
+    OperatorOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_grant, root_shares
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, KeyOptions, OperatorOptions):
+    state: Literal["present", "absent"] = "present"
+    records: list[str]  # The nodes' records of the token, as JSON.
+    token_file: PathStr  # File on the controller for the encrypted token.
+    ttl: int = 1800  # Seconds for which the token is valid.
+
+
+class ActionModule(Operation[Options]):
     """Replace a generated root token with one that expires, or revoke it.
 
     `present` decrypts in memory the root token that the server generated, and uses it to create a root token that expires.
@@ -20,33 +32,21 @@ class ActionModule(Operation):
     `token_file` is kept until no node has a record of the token.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.KEYS,
-        **specs.OPERATORS,
-        "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-        "records": {"type": "list", "elements": "str", "required": True},  # The nodes' records of the token, as JSON.
-        "token_file": {"type": "path", "required": True},  # File on the controller for the encrypted token.
-        "ttl": {"type": "int", "default": 1800},  # Seconds for which the token is valid.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Exchange the root token from generate_root for one that expires, or revoke it."""
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         outcome = self._outcome(options)
         record = outcome.record.render() if outcome.record else ""
         return {"changed": outcome.changed, "record": record, "messages": outcome.messages}
 
-    def _outcome(self, options: dict[str, Any]) -> root_grant.TokenResult:
-        apis = arguments.connection(options)
-        record = root_record.newest(options["records"])
-        path = Path(options["token_file"])
+    def _outcome(self, options: Options) -> root_grant.TokenResult:
+        apis = options.connect()
+        record = root_record.newest(options.records)
+        path = Path(options.token_file)
         if self.check_mode:
             return root_grant.TokenResult(record, record is not None or is_file(path))
-        if options["state"] == "absent":
-            return root_grant.discard(apis, record, options["gnupg_homes"], path)
+        if options.state == "absent":
+            return root_grant.discard(apis, record, options.gnupg_homes, path)
         if record is None or not record.message:
             raise CeremonyError("The server has not generated the root token yet, because it needs more shares.")
-        key = root_shares.recipient_key(
-            record.operator, arguments.operators(options), arguments.bundle(options, self.variables, check_mode=False)
-        )
-        return root_grant.grant(apis, record, key, options["gnupg_homes"], path=path, ttl=options["ttl"])
+        key = root_shares.recipient_key(record.operator, options.share_holders(), options.read_bundle(self.variables))
+        return root_grant.grant(apis, record, key, options.gnupg_homes, path=path, ttl=options.ttl)

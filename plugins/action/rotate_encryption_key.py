@@ -1,10 +1,14 @@
 """Rotate the key with which the cluster encrypts new data."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+    ProductOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import key_rotation
@@ -16,7 +20,11 @@ _RESTART_HINT = (
 )
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, LoginOptions, ProductOptions):
+    pass
+
+
+class ActionModule(Operation[Options]):
     """Encrypt new data of the cluster with a new key.
 
     Adds a key to the keyring that encrypts the cluster's data. Stored data stays readable. No share changes and no node is
@@ -24,14 +32,13 @@ class ActionModule(Operation):
     become active until they are restarted.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {**specs.CLUSTER, **specs.LOGIN, **specs.PRODUCT}
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         """Rotate the key, and warn about each member that missed the rotation and therefore needs a restart."""
-        paths = product_named(options["product"]).api
-        apis = arguments.connection(options)
+        paths = product_named(options.product).api
+        apis = options.connect()
         leader, _ = active_node(apis)
-        with session.as_operator(options, leader) as server:
+        with session.as_operator(options.login, leader) as server:
 
             def key() -> dict[str, Any]:
                 status = server.read("sys/key-status") or {}
@@ -53,5 +60,5 @@ class ActionModule(Operation):
             "before": before,
             "after": after,
             "automatic": {name: settings.get(name) for name in ("enabled", "max_operations", "interval")},
-            "diff": arguments.diff(before, after, "encryption key"),
+            "diff": diff(before, after, "encryption key"),
         }

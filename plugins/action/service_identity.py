@@ -1,44 +1,44 @@
 """Issue AppRole credentials to each host on which a program must log in to the cluster."""
 
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import service_identity
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, LoginOptions):
+    service: str
+    held: dict[str, Any]  # Maps each host to the accessor of its secret ID, which is empty if the host has none.
+    complete: bool = False  # Whether `held` has all hosts. Otherwise nothing is revoked.
+
+
+class ActionModule(Operation[Options]):
     """Give each host of a service its AppRole credentials.
 
     Creates a secret ID of the service's AppRole for each host that has no valid secret ID, and revokes the secret IDs that
     no host has. Returns the new secret IDs, so that the hosts can store them.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.LOGIN,
-        "service": {"type": "str", "required": True},
-        # Maps each host to the accessor of its secret ID, which is empty if the host has none.
-        "held": {"type": "dict", "required": True},
-        "complete": {"type": "bool", "default": False},  # Whether `held` has all hosts. Otherwise nothing is revoked.
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Issue AppRole credentials to each host on which a program must log in to the cluster."""
-        held = {host: str(accessor or "") for host, accessor in options["held"].items()}
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        held = {host: str(accessor or "") for host, accessor in options.held.items()}
         try:
             # This waits if an election is in progress. If the cluster is sealed, leave the credentials to the next run.
-            leader, _ = active_node(arguments.connection(options), patience=0.0)
-            with session.as_operator(options, leader) as server:
+            leader, _ = active_node(options.connect(), patience=0.0)
+            with session.as_operator(options.login, leader) as server:
                 done = service_identity.issue(
-                    server, options["service"], held, complete=options["complete"], check_mode=self.check_mode
+                    server, options.service, held, complete=options.complete, check_mode=self.check_mode
                 )
         except SecretsError as error:
-            if session.agent_problem(options):
-                self.warn(f"The credentials of {options['service']} were not checked. {error}")
+            if options.login.agent_problem:
+                self.warn(f"The credentials of {options.service} were not checked. {error}")
             elif not isinstance(error, NoLeaderError):
                 raise
             return {"changed": False, "role_id": "", "issued": {}, "missing": [], "revoked": [], "not_yet": str(error)}

@@ -1,48 +1,50 @@
 """Take a snapshot of the cluster, and verify it by restoring it."""
 
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    KeyOptions,
+    LoginOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import snapshot
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, KeyOptions, LoginOptions):
+    binary: PathStr
+    directory: PathStr
+    label: str
+    keep: int = 10
+
+
+class ActionModule(Operation[Options]):
     """The manual names this action, so plugins/modules/snapshot.py documents it."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.KEYS,
-        **specs.LOGIN,
-        "binary": {"type": "path", "required": True},
-        "directory": {"type": "path", "required": True},
-        "label": {"type": "str", "required": True},
-        "keep": {"type": "int", "default": 10},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Take a snapshot of the cluster, and verify it by restoring it."""
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
         if self.check_mode:
             return {"changed": True}
-        kept = arguments.bundle(options, self.variables, check_mode=False)
-        apis = arguments.connection(options)
+        kept = options.read_bundle(self.variables)
+        apis = options.connect()
         leader, _ = active_node(apis)
         cluster_id = leader.seal_status().cluster_id
-        with snapshot.draft(Path(options["directory"]), options["label"]) as draft:
-            with session.as_operator(options, leader) as server:
+        with snapshot.draft(Path(options.directory), options.label) as draft:
+            with session.as_operator(options.login, leader) as server:
                 draft.download(server, apis)
             proof = snapshot.prove(
-                Path(options["binary"]),
+                Path(options.binary),
                 draft.path,
                 kept,
-                OperatorShares(kept.keys, options["gnupg_homes"]),
+                OperatorShares(kept.keys, options.gnupg_homes),
                 cluster_id,
             )
-            taken = draft.keep(max(options["keep"], 1))
+            taken = draft.keep(max(options.keep, 1))
         return {
             "changed": True,
             "path": str(taken.path),

@@ -3,7 +3,7 @@
 import json
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
@@ -15,17 +15,17 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     units_status,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import service_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.status.screen import screen
 
 
-class ActionModule(Operation):
+class ActionModule(Operation[BaseOptions]):
     """Reads the results that show_status.yml has registered for each host. Contacts no host, and changes nothing."""
 
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Combine the results of the tasks of show_status.yml."""
-        del options
+    @override
+    def operate(self, options: BaseOptions) -> dict[str, Any]:
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
         nodes, backups = ([with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup"))
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]

@@ -1,17 +1,25 @@
 """Submit the new shares while another operator runs the rehearsal or the cutover."""
 
 import base64
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import holder
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, migration_step, specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    new_keys,
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    GnupgOptions,
+    OperatorOptions,
 )
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import new_keys
 
 
-class ActionModule(migration_step.MigrationStep):
+class Options(ClusterOptions, OperatorOptions, GnupgOptions):
+    node_bundle: str  # Path at which the other run writes the unseal bundle on that node.
+
+
+class ActionModule(MigrationStep[Options]):
     """Submit the new shares while another operator runs the migration or its rehearsal.
 
     It ends when that run has discarded the old unseal keys, and fails after an hour. Delegate it to the first new node,
@@ -19,23 +27,16 @@ class ActionModule(migration_step.MigrationStep):
     change.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.OPERATORS,
-        **specs.GNUPG,
-        # Path at which the other run writes the unseal bundle on that node.
-        "node_bundle": {"type": "str", "required": True},
-    }
     _requires_connection = True
 
-    def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Submit the new shares while another operator runs the rehearsal or the cutover."""
-        homes = options["gnupg_homes"]
-        new_keys.check_holder(arguments.operators(options), options["threshold"], homes)
+    @override
+    def step(self, options: Options) -> dict[str, Any]:
+        homes = options.gnupg_homes
+        new_keys.check_holder(options.share_holders(), options.threshold, homes)
         self.call_key_holder({"do": "status"})
 
         def read_bundle() -> Bundle | None:
-            found = self.run_on_host("ansible.builtin.slurp", {"src": options["node_bundle"]})
+            found = self.run_on_host("ansible.builtin.slurp", {"src": options.node_bundle})
             return migration_step.new_bundle(base64.b64decode(found["content"]).decode()) if "content" in found else None
 
         def is_running() -> bool:
@@ -43,5 +44,5 @@ class ActionModule(migration_step.MigrationStep):
             return bool(found.get("stat", {"exists": True})["exists"])
 
         if not self.check_mode:
-            new_keys.submit_when_needed(arguments.connection(options), homes, read_bundle, is_running)
+            new_keys.submit_when_needed(options.connect(), homes, read_bundle, is_running)
         return {"changed": True}

@@ -2,16 +2,16 @@
 
 from dataclasses import asdict
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import CannotRunError, ServerError
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.declared_spec import DECLARED
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, PathStr, option
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import release, sample_service
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.steps import FAILED, NOT_TESTED, PASSED, Step
@@ -21,22 +21,22 @@ _STEP = "Release test"
 _PASSED = "Secrets, lockers and wrapped responses come back unchanged, and only to their owners."
 
 
-class ActionModule(Operation):
+class Options(BaseOptions):
+    product: str = option(variable="vault_product")
+    version: str
+    binary: str  # The server's program.
+    policy_dir: PathStr
+    # What depends on the result. A `report` returns `steps`, and never fails. An `installation` on a new host also works
+    # from a controller with another CPU architecture.
+    before: Literal["installation", "upgrade", "report"]
+
+
+class ActionModule(Operation[Options]):
     """Fails if the release is listed as faulty, or fails its test on a temporary server. Contacts no node."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        "product": {"type": "str", "required": True},
-        "version": {"type": "str", "required": True},
-        "binary": {"type": "str", "required": True},  # The server's program.
-        "policy_dir": {"type": "path", "required": True},
-        # What depends on the result. A `report` returns `steps`, and never fails. An `installation` on a new host also works
-        # from a controller with another CPU architecture.
-        "before": {"type": "str", "required": True, "choices": ["installation", "upgrade", "report"]},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Test a release of the server on the controller, before any member runs it."""
-        version, before = options["version"], options["before"]
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        version, before = options.version, options.before
         verdict, *others = _steps(options)
         if before == "report":
             return {"changed": False, "steps": list(map(asdict, [verdict, *others]))}
@@ -52,13 +52,13 @@ class ActionModule(Operation):
         return {"changed": False}
 
 
-def _steps(options: dict[str, Any]) -> list[Step]:
+def _steps(options: Options) -> list[Step]:
     """Return the verdict on the release, and after it the result for the inventory's own policies, if there is one."""
-    version, product = options["version"], product_named(options["product"])
-    declared = ArgumentSpecValidator(DECLARED).validate({"declared": sample_service.declared(product)}).validated_parameters
+    version, product = options.version, product_named(options.product)
+    declared = ArgumentSpecValidator(DECLARED).validate(sample_service.declared(product)).validated_parameters
     verdict, faults, own = Step(_STEP, PASSED, _PASSED), list[str](), list[Step]()
     try:
-        faults, own = release.results(Path(options["binary"]), declared["declared"], Path(options["policy_dir"]))
+        faults, own = release.results(Path(options.binary), declared, Path(options.policy_dir))
     except CannotRunError as error:
         verdict = Step(_STEP, NOT_TESTED, f"The release {version} was not tested, because {error}.")
     except (SecretsError, ServerError) as error:

@@ -1,19 +1,23 @@
 """Submit the operator's key shares to sealed nodes."""
 
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
-    arguments,
     declared_operators,
     recovery_guard,
-    specs,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    BundleOptions,
+    ClusterOptions,
+    ProductOptions,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import abandoned_data, other_keys, unseal
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.unseal_waits import Timeouts
@@ -21,46 +25,42 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.unseal_waits impo
 _ALLOW_EMPTY = "vault_server_allow_empty_disk"
 
 
-class ActionModule(Operation):
+class Options(ClusterOptions, BundleOptions, ProductOptions):
+    use_bundle: bool = False
+    selected: bool = False
+    new_members: list[str] = []
+    ignore_clocks: bool = option(variable="vault_cluster_ignore_clocks", default=False)
+    allow_abandoned_data: bool = option(variable="vault_cluster_allow_abandoned_data", default=False)
+    join_timeout: float = option(variable="vault_cluster_join_timeout", default=900.0)
+    unseal_timeout: float = 120.0
+    leader_timeout: float = 300.0
+
+
+class ActionModule(Operation[Options]):
     """The manual names this action, so plugins/modules/unseal.py documents it."""
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.KEYS,
-        **specs.BUNDLE,
-        **specs.PRODUCT,
-        "use_bundle": {"type": "bool", "default": False},
-        "selected": {"type": "bool", "default": False},
-        "new_members": {"type": "list", "elements": "str", "default": []},
-        "ignore_clocks": {"type": "bool", "default": False},
-        "allow_abandoned_data": {"type": "bool", "default": False},
-        "join_timeout": {"type": "float", "default": 900.0},
-        "unseal_timeout": {"type": "float", "default": 120.0},
-        "leader_timeout": {"type": "float", "default": 300.0},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Submit the operator's key shares to sealed nodes."""
-        apis = arguments.connection(options)
-        states = self.node_states(options["members"])
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        apis = options.connect()
+        states = self.node_states(options.members)
         roles = {node.name: node.role for node in observe_nodes(apis)} if any(states.values()) else {}
         if problems := recovery_guard.problems(apis, states, roles, self.excluded_recoveries()):
             raise CeremonyError(" ".join([*problems, "No share was sent."]))
-        if not options["allow_abandoned_data"]:
-            abandoned_data.refuse_election(states, roles, product_named(options["product"]).unit)
-        bundle = arguments.bundle(options, self.variables, check_mode=self.check_mode or options["use_bundle"])
+        if not options.allow_abandoned_data:
+            abandoned_data.refuse_election(states, roles, product_named(options.product).unit)
+        bundle = options.read_bundle(self.variables, prefer_option=self.check_mode or options.use_bundle)
         outcome = unseal.run(
             apis,
             bundle,
-            options["gnupg_homes"],
-            timeouts=Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
+            options.gnupg_homes,
+            timeouts=Timeouts(options.join_timeout, options.unseal_timeout, options.leader_timeout),
             check_mode=self.check_mode,
-            ignore_clocks=options["ignore_clocks"],
+            ignore_clocks=options.ignore_clocks,
             damaged=damage.by_node(states),
             sealed_themselves=[name for name, state in states.items() if state and state.get("sealed_itself")],
-            withheld={} if options["allow_abandoned_data"] else abandoned_data.objections(states, roles),
-            other_sets=other_keys.OtherSets.find(bundle, Path(options["bundle_file"]).expanduser(), self._node_bundles()),
-            selected=options["selected"],
+            withheld={} if options.allow_abandoned_data else abandoned_data.objections(states, roles),
+            other_sets=other_keys.OtherSets.find(bundle, Path(options.bundle_file).expanduser(), self._node_bundles()),
+            selected=options.selected,
             declared=declared_operators.by_name(self.optional_variable("vault_cluster_operators"), "name"),
             must_not_join=self._join_objections(options, states, roles),
             hosts=states,
@@ -78,7 +78,7 @@ class ActionModule(Operation):
                 node.state.name for node in outcome.nodes if node.state.waits and outcome.active and not node.refused
             ],
             "messages": outcome.messages,
-            "diff": arguments.diff(before, after, "seal state"),
+            "diff": diff(before, after, "seal state"),
         }
         if outcome.failures:
             messages = "\n".join([*outcome.failures, *outcome.messages])
@@ -92,13 +92,13 @@ class ActionModule(Operation):
             host["vault_node_id"]: text for host in hosts if (text := host.get("vault_cluster_member", {}).get("bundle"))
         }
 
-    def _join_objections(self, options: dict[str, Any], states: dict[str, Any], roles: dict[str, str]) -> dict[str, str]:
+    def _join_objections(self, options: Options, states: dict[str, Any], roles: dict[str, str]) -> dict[str, str]:
         # The task's own variable includes those of its play, which the variables of the hosts lack.
         if not roles or (_ALLOW_EMPTY in self.variables and values.boolean(self.variable(_ALLOW_EMPTY))):
             return {}
-        hosts = self.hosts(options["members"])
+        hosts = self.hosts(options.members)
         new = [
-            *options["new_members"],
+            *options.new_members,
             *(host["vault_node_id"] for host in hosts if values.boolean(host.get(_ALLOW_EMPTY, False))),
         ]
         objections = members.join_objections(

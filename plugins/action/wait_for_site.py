@@ -2,10 +2,9 @@
 
 import sys
 import time
-from typing import Any, ClassVar
+from typing import Any, Literal, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import specs
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.site_operation import SiteOperation, SiteOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain
 
 STILL_HELD_HINT = (
@@ -14,7 +13,15 @@ STILL_HELD_HINT = (
 )
 
 
-class ActionModule(SiteOperation):
+class Options(SiteOptions):
+    # `drainable` does the same as `check_drain`.
+    # `drained` means that no DNS server points a generic name at the site, and that the TTL of the old records has
+    # passed. In check mode, the task does not wait for this.
+    # `serving` means that the node has caught up, and that the checkers of other sites report that it serves requests.
+    state: Literal["drainable", "drained", "serving"]
+
+
+class ActionModule(SiteOperation[Options]):
     """Wait until a site is drained, or serves again.
 
     Reads the state of the nodes, the holds and the checkers' reports from the cluster, and queries the DNS servers. It
@@ -22,29 +29,16 @@ class ActionModule(SiteOperation):
     DNS server that does not respond, or a single checker that disagrees, only causes a warning.
     """
 
-    OPTIONS: ClassVar[specs.Spec] = {
-        **specs.CLUSTER,
-        **specs.LOGIN,
-        "site": {"type": "str", "required": True},
-        # `drainable` does the same as `check_drain`.
-        # `drained` means that no DNS server points a generic name at the site, and that the TTL of the old records has
-        # passed. In check mode, the task does not wait for this.
-        # `serving` means that the node has caught up, and that the checkers of other sites report that it serves requests.
-        "state": {"type": "str", "choices": ["drainable", "drained", "serving"], "required": True},
-        "patience": {"type": "float", "default": 90.0},  # Timeout in seconds. The wait for the TTL does not count.
-        "generic_names": {"type": "list", "elements": "dict", "default": []},
-        "dns_servers": {"type": "list", "elements": "dict", "default": []},
-        "checker_settings": {"type": "dict", "default": {}},
-    }
-
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Wait until a site is drained, or is available again."""
-        options, site = self.with_sites(options), options["site"]
-        if options["state"] == "drainable":
+    @override
+    def operate(self, options: Options) -> dict[str, Any]:
+        site = options.site
+        if options.state == "drainable":
             self.require_drainable(options)
-        elif options["state"] == "serving":
+        elif options.state == "serving":
             self.wait_for(options, drain.release_problems, drain.checker_warnings, "The site stays held.")
-        elif not self.check_mode:
+        elif self.check_mode:
+            self.layout(options)  # refuses an unknown site
+        else:
             service = self.wait_for(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD_HINT)
             if seconds := drain.ttl_left(service, site):
                 sys.stderr.write(

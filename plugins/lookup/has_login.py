@@ -36,7 +36,7 @@ class LookupModule(LookupBase):
         """Return a one-element list that says whether credentials are available."""
         del terms, variables, kwargs
         login = login_options.from_environment()
-        given, agent = bool(login["token"] or login["jwt"]), login["agent"]
+        given, agent = bool(login.token or login.jwt), login.agent
         if given or not agent:
             return [given]
         problem = agent.refusal if agent.token() else agent.failure

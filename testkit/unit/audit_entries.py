@@ -2,7 +2,6 @@
 
 import dataclasses
 import json
-from collections import defaultdict
 from datetime import UTC, datetime
 from typing import Any
 
@@ -25,7 +24,7 @@ def audit_line(path: str, time: str = "2026-12-02T10:00:00.5Z", person: str = JO
 
 def search_output(*lines: bytes, **options: Any) -> str:
     """Return the result of one node, when a second one is down."""
-    question = audit_answer.question(defaultdict(str, options), OPERATORS, NOW, ["old", "old/archive"])
+    question = audit_answer.question(audit_answer.Query(**options), OPERATORS, NOW, ["old", "old/archive"])
     assert question["problem"] == ""
     search = question["search"]
     found, count = audit_log.requests(

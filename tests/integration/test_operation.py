@@ -24,30 +24,33 @@ import os, sys, time
 from pathlib import Path
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
-class ActionModule(Operation):
-    OPTIONS = {"does": {"type": "str"}, "place": {"type": "path"}}
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, PathStr
+class Options(BaseOptions):
+    does: str | None = None
+    place: PathStr | None = None
+class ActionModule(Operation[Options]):
     def operate(self, given):
-        if given["does"] == "raise":
-            raise KeyError(given["token"])
-        if given["does"] == "tell":
-            sys.stderr.write(f"told {given['token']}.")
+        if given.does == "raise":
+            raise KeyError(self.login.token)
+        if given.does == "tell":
+            sys.stderr.write(f"told {self.login.token}.")
             for secret in (Secret("a-share-that-nobody-may-see"), Secret("short")):
                 self.warn(f"warned of {secret.reveal()}.")
-        if given["does"] == "fail on the host":
+        if given.does == "fail on the host":
             return self.run_on_host("egi.secrets.opened_backup", {})
-        if given["does"] == "wait":
+        if given.does == "wait":
             try:
                 sys.stderr.write("Waiting for the test\\n")
                 time.sleep(60)
             finally:
                 time.sleep(1)
-                Path(given["place"], "revoked").touch()
-        if given["does"] == "work":  # until the test lets it finish
-            Path(given["place"], f"worker-{os.getpid()}").touch()
-            while not Path(given["place"], "finish").exists():
+                Path(given.place, "revoked").touch()
+        if given.does == "work":  # until the test lets it finish
+            Path(given.place, f"worker-{os.getpid()}").touch()
+            while not Path(given.place, "finish").exists():
                 time.sleep(0.05)
-            Path(given["place"], f"written-{os.getpid()}").touch()
-        return {"told": [given["token"]], "kind": type(given["does"]).__name__, "checked": self.check_mode}
+            Path(given.place, f"written-{os.getpid()}").touch()
+        return {"told": [self.login.token], "kind": type(given.does).__name__, "checked": self.check_mode}
 """
 
 

@@ -256,7 +256,7 @@
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/adapters/operation.py
-  old: secrets = {options["token"], options["jwt"], *self.secrets(options)}
+  old: secrets = {login.token, login.jwt, *self.secrets(options)}
   new: secrets = {*self.secrets(options)}
   test: tests/integration/test_operation.py::test_token_is_never_printed_and_options_have_plain_python_types
 - fault: OpenBao runs without an audit log

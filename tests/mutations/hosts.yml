@@ -111,7 +111,7 @@
 - fault: plan_config succeeds although Ansible hides who gets access
   promise: docs/runbooks/pull-request.md, Read the plan
   file: plugins/action/show.py
-  old: if any(map(masking.hides, options["needed"]))
+  old: if any(map(masking.hides, options.needed))
   new: if False
   test: tests/integration/reconcile/test_playbooks.py::test_a_plan_that_would_hide_a_name_fails_unless_it_is_written_to_a_file
 - fault: A secret in the `settings` of an auth method is shown in the plan

@@ -33,22 +33,22 @@ def run(operation, arguments=None, operate=None, **variables):
 
 def options(*arguments, **variables):
     """Return the options that the operation would get."""
-    got = {}
-    run(*arguments, operate=lambda given: got.update(given) or {}, **variables)
-    return got
+    got = []
+    run(*arguments, operate=lambda given: got.append(given) or {}, **variables)
+    return got[0]
 
 
 def test_the_login_comes_only_from_the_environment(monkeypatch):
     monkeypatch.setenv("VAULT_TOKEN", "token\n")
     monkeypatch.delenv("OIDC_ACCESS_TOKEN", raising=False)
-    got = options("clocks", vault_cluster_token="variable", vault_cluster_jwt="variable")
+    got = options("usage", vault_cluster_token="variable", vault_cluster_jwt="variable")
 
-    assert (got["token"], got["jwt"]) == ("token", "")
+    assert (got.login.token, got.login.jwt) == ("token", "")
 
 
 def test_the_health_gate_takes_the_tolerance_from_its_variable_unless_the_task_sets_it():
-    assert options("wait_until_healthy", vault_cluster_tolerance="2")["tolerance"] == 2
-    assert options("wait_until_healthy", {"tolerance": 0}, vault_cluster_tolerance="2")["tolerance"] == 0
+    assert options("wait_until_healthy", vault_cluster_tolerance="2").tolerance == 2
+    assert options("wait_until_healthy", {"tolerance": 0}, vault_cluster_tolerance="2").tolerance == 0
 
 
 def test_the_status_reports_the_newest_tested_snapshot(tmp_path):

@@ -5,7 +5,6 @@ default to inventory variables. Credentials come from the environment.
 """
 
 import contextlib
-import copy
 import io
 import json
 import multiprocessing
@@ -14,7 +13,7 @@ import traceback
 from abc import abstractmethod
 from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
-from typing import Any, ClassVar
+from typing import Any, override
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -26,55 +25,35 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     login_options,
     masking,
     pipelining,
-    specs,
     terminal,
+)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
+    ClusterOptions,
+    LoginOptions,
+    NodeFields,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import SecretAction
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 
-# Option → the inventory variable that provides its default.
-VARIABLES = {
-    "members": "vault_cluster_hosts",
-    "ca_file": "vault_cluster_ca_file",
-    "timeout": "vault_cluster_request_timeout",
-    "product": "vault_product",
-    "operators": "vault_cluster_operators",
-    "threshold": "vault_cluster_threshold",
-    "auto_unseal": "auto_unseal_enabled",
-    "risk_accepted": "auto_unseal_risk_accepted",
-    "key_min_days": "vault_cluster_key_min_days",
-    "max_clock_offset": "vault_cluster_max_clock_offset",
-    "ignore_clocks": "vault_cluster_ignore_clocks",
-    "allow_abandoned_data": "vault_cluster_allow_abandoned_data",
-    "bundle_file": "vault_cluster_bundle_file",
-    "gnupg_homes": "vault_cluster_gnupg_homes",
-    "join_timeout": "vault_cluster_join_timeout",
-    "voter_timeout": "vault_cluster_voter_timeout",
-    "tolerance": "vault_cluster_tolerance",
-    "accept_mount": "vault_config_accept_mount",
-    "lock_out_all_vos": "vault_config_lock_out_all_vos",
-    "generic_names": "endpoint_failover_names",
-    "dns_servers": "endpoint_failover_dns_servers",
-    "checker_settings": "endpoint_failover_check",
-}
 # Registered task results that show whether a host was reachable over SSH.
 _SSH_RESULT_VARIABLES = ("reachability_contact", "vault_server_state_result", "vault_server_report")
 
 
-class Operation(SecretAction):
-    """Base class of an operation: reads its options, runs it, and keeps secrets out of what it returns."""
+class Operation[Options: BaseOptions = Any](SecretAction[Options]):
+    """Base class of an operation: reads its options, runs it, and keeps secrets out of what it returns.
 
-    OPTIONS: ClassVar[specs.Spec] = {}  # the argument spec of the task
+    Attributes:
+        variables: those of the task.
+        login: the credentials in the environment, for the role `operator`. `LoginOptions` lets a task choose the role.
+    """
+
     _requires_connection = False
     renews_lock = True  # while it runs, if the playbook holds the lock
 
     @abstractmethod
-    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: Options) -> dict[str, Any]:
         """Run the operation.
-
-        Args:
-            options: the values of `OPTIONS`, with `nodes` (name, url and connect_address of each member) if it has
-                `members`, and `token`, `jwt` and `agent` (the login, or empty).
 
         Returns:
             The result of the task. A failure has `failed` and `msg`.
@@ -83,7 +62,7 @@ class Operation(SecretAction):
             SecretsError: it failed; the message is for the operator.
         """
 
-    def secrets(self, options: dict[str, Any]) -> Iterable[str]:
+    def secrets(self, options: Options) -> Iterable[str]:
         """Return the secret option values that must be masked in the result."""
         del options
         return []
@@ -93,19 +72,21 @@ class Operation(SecretAction):
         """Whether the task runs in check mode (--check)."""
         return bool(self._task.check_mode)
 
+    @override
     def act(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Validate the options, call `operate`, and return its result with secrets masked."""
         _end_with_playbook()
         result: dict[str, Any] = {}
         self.variables = task_vars
-        options = self._options()
-        secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
+        self.login = login = login_options.from_environment()
+        options = self.read_options()
+        secrets = {login.token, login.jwt, *self.secrets(options)} - {""}
         for secret in secrets:
             masking.register(secret)
         Secret.watchers.add(masking.register)  # for the tokens and shares that the operation gets later
         refused = False
         lock = self.variables.get(lock_renewal.VARIABLE, {}) if self.renews_lock else {}
-        with contextlib.redirect_stderr(_Progress()), _raising_on_interrupt(), lock_renewal.renewing(lock, options):
+        with contextlib.redirect_stderr(_Progress()), _raising_on_interrupt(), lock_renewal.renewing(lock, login):
             try:
                 result |= self.operate(options)
             except SecretsError as error:
@@ -113,7 +94,7 @@ class Operation(SecretAction):
                 refused = True
             except Exception as error:  # catch everything, so that secrets in the message and traceback are masked below
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
-        secrets |= options["agent"].issued if options["agent"] else set()
+        secrets |= login.agent.issued if login.agent else set()
         masked: dict[str, Any] = _mask_secrets(_to_builtin_types(result), sorted(secrets, key=len, reverse=True))
         if refused and self._task.no_log:
             self.warn(masked["msg"])  # no_log hides the result, but the message of a SecretsError has no secret
@@ -166,27 +147,36 @@ class Operation(SecretAction):
         result.pop("exception", None)  # an internal Ansible object; `msg` has the reason
         return result
 
-    def _options(self) -> dict[str, Any]:
-        specification = copy.deepcopy(self.OPTIONS)  # the validator returns the defaults themselves, not copies
+    @override
+    def read_options(self) -> Options:
+        """Return the options, with the values of the inventory for those that the task does not set."""
+        declared = self.options_class()
         from_inventory = {
             option: self.variable(variable)
-            for option, variable in VARIABLES.items()
-            if option in specification and variable in self.variables
+            for option, variable in declared.inventory_variables().items()
+            if variable in self.variables
         }
-        validated = ArgumentSpecValidator(specification).validate(_to_builtin_types(from_inventory | self._task.args))
+        validator = ArgumentSpecValidator(declared.argument_spec())
+        validated = validator.validate(_to_builtin_types(from_inventory | self._task.args))
         if validated.error_messages:
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
-        options: dict[str, Any] = validated.validated_parameters
-        if "members" in specification:
-            options["nodes"] = self.nodes(options["members"])
-        return options | login_options.from_environment()
+        values: dict[str, Any] = validated.validated_parameters
+        if issubclass(declared, ClusterOptions):
+            values["nodes"] = self.nodes(values["members"])
+        if issubclass(declared, LoginOptions):
+            values["login"] = self.login.with_role(values["login_role"])
+        return declared.from_validated(values)
 
-    def nodes(self, members: list[str] | None) -> list[dict[str, Any]]:
-        """Return the value of the option `nodes` for these hosts, by default those of the group vault."""
-        variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}
+    def nodes(self, members: list[str] | None) -> list[NodeFields]:
+        """Return how to reach these hosts, by default those of the group vault."""
         names = members or self.variables["groups"]["vault"]
         return [
-            {field: str(host[variable]) for field, variable in variables.items()} | {"lost": self.is_lost(name, host)}
+            NodeFields(
+                name=str(host["vault_node_id"]),
+                url=str(host["vault_api_address"]),
+                connect_address=str(host["vault_connect_address"]),
+                lost=self.is_lost(name, host),
+            )
             for name, host in zip(names, self.hosts(names), strict=True)
         ]
 
@@ -194,6 +184,15 @@ class Operation(SecretAction):
         """Return whether a host has dropped out of the play, or was unreachable for a task with `ignore_unreachable`."""
         left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
         return left or any(host.get(result, {}).get("unreachable") for result in _SSH_RESULT_VARIABLES)
+
+
+def diff(before: object, after: object, header: str) -> dict[str, str]:
+    """Return a diff in Ansible's format. Both values must be JSON-serialisable; None is shown as empty."""
+
+    def text(value: object) -> str:
+        return "" if value is None else json.dumps(value, indent=2, sort_keys=True) + "\n"
+
+    return {"before": text(before), "after": text(after), "before_header": header, "after_header": header}
 
 
 def _to_builtin_types(value: Any) -> Any:  # noqa: ANN401
@@ -216,6 +215,7 @@ def _mask_secrets(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
 class _Progress(io.StringIO):
     """A replacement for standard error that displays an operation's progress messages immediately."""
 
+    @override
     def write(self, text: str) -> int:
         if text.strip():
             terminal.say(text.rstrip())

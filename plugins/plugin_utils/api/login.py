@@ -1,15 +1,15 @@
 """Logs a playbook run in and out, with either a token of the service or an operator's access token."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import Any
 
 from ...module_utils.common.polling import retry
 from ...module_utils.errors import NoLoginYetError, ReconcileError, RefusedError, SecretsError, UnreachableError
 from ...module_utils.raft import ELECTION
 from .oidc_agent import Agent
+from .operator_login import Login
 from .server import SERVER_ERROR, Server
 from .transport import Secret
 
@@ -36,11 +36,11 @@ class AgentToken(Secret):
         return Secret(self.agent.token()).reveal()  # the watchers must get each token
 
 
-def access_token(options: Mapping[str, Any]) -> Secret:
-    """Return the access token of an operation: the given one, or else that of oidc-agent. It can be empty."""
-    if options["jwt"] or not options.get("agent") or options["login_role"] == REVIEW:
-        return Secret(options["jwt"])
-    return AgentToken(options["agent"])
+def access_token(login: Login) -> Secret:
+    """Return an operator's access token: the given one, or else that of oidc-agent. It can be empty."""
+    if login.jwt or not login.agent or login.role == REVIEW:
+        return Secret(login.jwt)
+    return AgentToken(login.agent)
 
 
 @dataclass(frozen=True)

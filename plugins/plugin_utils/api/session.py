@@ -1,13 +1,13 @@
 """Logs in to a node as an operator, for one task or as long as the node is active."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
-from typing import Any
 
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from .api import Api
 from .login import Credentials, access_token, logged_in, temporary_approle
 from .nodes import NodeState
+from .operator_login import Login
 from .server import Server
 from .transport import Secret
 
@@ -16,11 +16,11 @@ _BULK_CONCURRENCY = 16  # parallel requests for operations on all tokens or all 
 
 
 @contextmanager
-def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
+def as_operator(login: Login, api: Api) -> Iterator[Server]:
     """Log in at a node as an operator, and log out afterwards.
 
     Args:
-        params: the operation's options, with `token`, `jwt`, `agent` and `login_role`.
+        login: the operator's credentials and role.
         api: API of the node.
 
     Yields:
@@ -29,33 +29,24 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
     Raises:
         ReconcileError: no login was found, or it was refused.
     """
-    credentials = Credentials(Secret(params["token"]), access_token(params), params["login_role"])
+    credentials = Credentials(Secret(login.token), access_token(login), login.role)
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server, logged_in(server, credentials):
         yield server
 
 
-def agent_problem(params: Mapping[str, Any]) -> str:
-    """Return why the login through oidc-agent has failed; empty if it has not, or if a token is given.
-
-    OIDC_AGENT_ACCOUNT is always set in an operator's shell, so such a failure must not stop work that needs no login.
-    """
-    agent = None if params["token"] or params["jwt"] else params.get("agent")
-    return str(agent.failure or agent.refusal) if agent else ""
-
-
 @contextmanager
-def with_temporary_policy(params: Mapping[str, Any], api: Api, name: str, policy: str) -> Iterator[Server]:
+def with_temporary_policy(login: Login, api: Api, name: str, policy: str) -> Iterator[Server]:
     """Log in with temporary permissions that operators normally lack, and remove them afterwards.
 
     Args:
-        params: the operation's options, with the login of a configurator.
+        login: that of a configurator.
         api: API of the active node.
         name: name of the temporary AppRole and its policy. They remain if the run is killed.
         policy: text of the policy.
     """
     rules = f'{policy}\npath "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'
-    with as_operator(params, api) as operator, temporary_approle(operator, name, rules) as login:
-        token = Secret(operator.write("auth/approle/login", login)["auth"]["client_token"])
+    with as_operator(login, api) as operator, temporary_approle(operator, name, rules) as approle:
+        token = Secret(operator.write("auth/approle/login", approle)["auth"]["client_token"])
         with Server(api.node, api.ca_file, api.timeout, _BULK_CONCURRENCY) as server:
             server.act_with(token)
             try:
@@ -74,11 +65,11 @@ class ActiveNode:
         read_error: why the last failed request of `read` failed; empty if none has.
     """
 
-    def __init__(self, options: Mapping[str, Any]) -> None:
+    def __init__(self, login: Login) -> None:
         self.name = ""
         self.refusal: ReconcileError | None = None
         self.read_error = ""
-        self._options = options
+        self._login = login
         self._stack = ExitStack()
         self._server: Server | None = None
 
@@ -91,7 +82,7 @@ class ActiveNode:
     @property
     def login_expired(self) -> bool:
         """Whether the operator's access token has expired, or oidc-agent gives no new one, so that waiting cannot help."""
-        agent = self._options.get("agent")
+        agent = self._login.agent
         return "token is expired" in str(self.refusal) or bool(self.refusal and agent and agent.failure)
 
     def read[Result](
@@ -111,7 +102,7 @@ class ActiveNode:
             self._log_out()
             api = next(api for api in apis if api.node.name == active[0])
             try:
-                self._server = self._stack.enter_context(as_operator(self._options, api))
+                self._server = self._stack.enter_context(as_operator(self._login, api))
             except ReconcileError as error:
                 self.refusal = error
                 return None

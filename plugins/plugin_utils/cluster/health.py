@@ -4,13 +4,13 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
 
 from ...module_utils.common.quorum import failure_tolerance
 from ...module_utils.node import takeover
 from ...module_utils.raft import BEHIND, Peer
 from ..api.api import Api
 from ..api.nodes import NodeState, observe_nodes
+from ..api.operator_login import Login
 from ..api.server import Server
 from ..api.session import ActiveNode
 from ..waiting import Wait
@@ -34,7 +34,7 @@ class ClusterHealth:
 
 
 def wait_until_healthy(
-    options: Mapping[str, Any],
+    login: Login,
     apis: list[Api],
     versions: Mapping[str, str],
     patience: float,
@@ -47,7 +47,7 @@ def wait_until_healthy(
     """Wait until the cluster has no problems.
 
     Args:
-        options: the operation's options; see `session.as_operator`.
+        login: that of an operator.
         apis: APIs of all members.
         versions: node → version that it must run.
         patience: seconds to wait at most; one minute at most for a node that is sealed or does not respond.
@@ -60,7 +60,7 @@ def wait_until_healthy(
         ReconcileError: there is no login, or it was refused.
     """
     wait, required = Wait(patience), 0
-    with ActiveNode(options) as active:
+    with ActiveNode(login) as active:
         while True:
             states = observe_nodes(apis)
             autopilot, found = active.read(apis, states, partial(_read, apis, states, hosts)) or (None, standbys.Standbys())

@@ -1,10 +1,9 @@
 """Makes the active node step down, and waits until another node is active."""
 
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
 
 from ...module_utils.common.polling import poll
 from ...module_utils.errors import LeadershipError, NodeError, RefusedError, SecretsError, UnreachableError
@@ -13,6 +12,7 @@ from ...module_utils.raft import NO_ACTIVE_NODE, TAKEOVER
 from ..api import session
 from ..api.api import Api, in_parallel
 from ..api.nodes import observe_nodes
+from ..api.operator_login import Login
 from ..api.server import Server
 from ..waiting import Wait
 from . import downloads, standbys
@@ -108,14 +108,14 @@ def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standby
         raise LeadershipError(" ".join([f"{server.node.name} was not asked to step down.", *map(str, found), *advice]))
 
 
-def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> list[str]:
+def move_to(login: Login, apis: list[Api], names: Collection[str]) -> list[str]:
     """Make active nodes step down until one of the given nodes is active.
 
     This can fail, because Raft chooses the voter with the longest log. The server writes just before it steps down, so that
     is usually the nearest standby, and the leadership can alternate between two sites without ever reaching the third.
 
     Args:
-        options: the operation's options, with an operator's login.
+        login: that of an operator.
         apis: APIs of all members.
         names: Raft node ids of the nodes that may be active.
 
@@ -134,7 +134,7 @@ def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str])
             # Wait until the previous leader may become active again. If Raft re-elected it sooner, the cluster would have no
             # active node until its cooldown ends.
             time.sleep(_STEP_DOWN_COOLDOWN)
-        with session.as_operator(options, next(api for api in apis if api.node.name == leaders[-1])) as server:
+        with session.as_operator(login, next(api for api in apis if api.node.name == leaders[-1])) as server:
             leaders.append(step_down(server, apis, leaders[-1]).leader)
     return leaders
 

@@ -12,6 +12,7 @@ from ...module_utils.raft import Peer
 from ..api import session
 from ..api.api import Api
 from ..api.nodes import active_node, applied_indexes, observe_nodes
+from ..api.operator_login import Login
 from ..api.server import Server
 from ..waiting import Wait
 from . import leadership, standbys
@@ -30,13 +31,13 @@ class Inputs:
     """The inputs of a membership change.
 
     Attributes:
-        options: the operation's options; see `session.as_operator`.
+        login: that of an operator.
         apis: APIs of the hosts in the inventory's group vault, and of those that leave it.
         disks: `name`, `has_data` and `damage` of each host in the group vault; see `Host`.
         request: what the operator asks for.
     """
 
-    options: Mapping[str, Any]
+    login: Login
     apis: list[Api]
     disks: Sequence[Mapping[str, Any]]
     request: Request
@@ -68,7 +69,7 @@ def make_plan(inputs: Inputs, patience: float) -> Plan:
         ReconcileError: there is no login, or it was refused.
     """
     wait = Wait(patience)
-    with session.ActiveNode(inputs.options) as active:
+    with session.ActiveNode(inputs.login) as active:
         while True:
             hosts, peers = _read(inputs, active)
             steps = plan(hosts, peers, inputs.request)
@@ -92,7 +93,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
     step = _next_step(inputs, patience=0)
     if (step.kind, step.name) == (Kind.STEP_DOWN, name):
         leader, _ = active_node(inputs.apis)
-        with session.as_operator(inputs.options, leader) as server:
+        with session.as_operator(inputs.login, leader) as server:
             try:
                 leadership.step_down(server, inputs.apis, name)
             except LeadershipError as error:
@@ -109,7 +110,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
         why = step.why or f"The next step is now: {step.kind} {step.name}."
         raise MembershipError(f"{name} was not removed. {why} Run this again.")
     leader, _ = active_node(inputs.apis)
-    with session.as_operator(inputs.options, leader) as server:
+    with session.as_operator(inputs.login, leader) as server:
         server.request("POST", "sys/storage/raft/remove-peer", {"server_id": name})
         _wait_until_removed(server, name)
         # Clear the member's entry in the takeover record, so that a new member with the same name does not inherit it.
@@ -117,7 +118,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
 
 
 def _next_step(inputs: Inputs, patience: float) -> Step:
-    with session.ActiveNode(inputs.options) as active:
+    with session.ActiveNode(inputs.login) as active:
         return poll(
             lambda: next_step(*_read(inputs, active), inputs.request),
             until=lambda step: step.kind is not Kind.WAIT,

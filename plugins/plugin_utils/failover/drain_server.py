@@ -3,6 +3,7 @@
 import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
@@ -30,8 +31,35 @@ FRESH = 20.0  # seconds. Older reports are ignored, unless the checkers have a l
 DNS_TIMEOUT = 2.0  # seconds
 
 
+@dataclass(frozen=True)
+class Location:
+    """The Raft node id of a site's node, and its address in DNS."""
+
+    node: str
+    address: str | None
+
+
+@dataclass(frozen=True)
+class Layout:
+    """The sites and the generic names, as the inventory declares them.
+
+    Attributes:
+        sites: by their names.
+        generic_names: the entries of endpoint_failover_names that failover can move.
+        aliases: alias → generic name.
+        dns_servers: for the names that have none of their own.
+        view_ttl: seconds for which the checkers use a report.
+    """
+
+    sites: Mapping[str, Location]
+    generic_names: Sequence[Mapping[str, Any]]
+    aliases: Mapping[str, str]
+    dns_servers: Sequence[Mapping[str, Any]]
+    view_ttl: float
+
+
 def read_service(
-    options: Mapping[str, Any],
+    layout: Layout,
     apis: list[Api],
     states: Sequence[NodeState],
     server: Server,
@@ -40,8 +68,7 @@ def read_service(
     """Return the state of the service.
 
     Args:
-        options: those of a `SiteOperation`, and `sites`: site → `node` (Raft node id) and `address` (in DNS),
-            and `aliases`: alias → generic name.
+        layout: what the inventory declares.
         apis: APIs of all members.
         states: their current states.
         server: API of the active node, logged in as an operator.
@@ -50,13 +77,13 @@ def read_service(
     Raises:
         RefusedError, UnreachableError: the active node did not answer a request.
     """
-    names = {each["name"]: _read_name(options, server, each) for each in options["generic_names"]}
+    names = {name["name"]: _read_name(layout, server, name) for name in layout.generic_names}
     now = next(api for api in apis if api.node == server.node).health().second
-    oldest = now - max(FRESH, float(options["checker_settings"].get("view_ttl", 0)))
+    oldest = now - max(FRESH, layout.view_ttl)
     roles, held = {state.name: state.role for state in states}, holds.active(server, now)
     sites = {
-        site: Site(each["node"], roles[each["node"]], site in held, *_read_report(server, site, oldest))
-        for site, each in options["sites"].items()
+        site: Site(location.node, roles[location.node], site in held, *_read_report(server, site, oldest))
+        for site, location in layout.sites.items()
     }
     found = standbys.read(server, apis, states, hosts)
     raft = AutopilotState.from_response(server.read(AUTOPILOT) or {}).with_indexes(found.indexes)
@@ -75,10 +102,10 @@ def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, di
     return None, False
 
 
-def _read_name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any]) -> Name:
-    servers, host = declared.get("dns_servers") or options["dns_servers"], declared.get("dyndns_host") or ""
+def _read_name(layout: Layout, server: Server, declared: Mapping[str, Any]) -> Name:
+    servers, host = declared.get("dns_servers") or layout.dns_servers, declared.get("dyndns_host") or ""
     records = {each["name"]: _lookup(declared["name"], each, host) for each in servers}
-    site_of = {each["address"]: site for site, each in options["sites"].items()}
+    site_of = {location.address: site for site, location in layout.sites.items()}
     answers = {
         dns_server: None if found is None else [site_of.get(address, address) for address in found]
         for dns_server, found in records.items()
@@ -87,8 +114,8 @@ def _read_name(options: Mapping[str, Any], server: Server, declared: Mapping[str
     # A checker records a move in the name's lease before it updates DNS. So read the lease last, to be sure that it covers
     # any move that DNS has shown.
     lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
-    aliases = [alias for alias, name in options["aliases"].items() if name == declared["name"]]
-    return Name(declared.get("candidates") or list(options["sites"]), answers, ttl, lease.get("data") or {}, aliases)
+    aliases = [alias for alias, name in layout.aliases.items() if name == declared["name"]]
+    return Name(declared.get("candidates") or list(layout.sites), answers, ttl, lease.get("data") or {}, aliases)
 
 
 def _lookup(name: str, dns_server: Mapping[str, Any], host: str = "") -> dict[str, int] | None:

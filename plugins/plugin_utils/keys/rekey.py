@@ -24,6 +24,7 @@ from ...module_utils.products import AUDIT_LOG, Product
 from ..api import session
 from ..api.api import Api
 from ..api.nodes import active_node
+from ..api.operator_login import Login
 from . import bundle as bundles
 from . import initialise, node_holders, rekey_progress, stored_numbers
 from .bundle import Bundle
@@ -96,13 +97,11 @@ class RekeyResult:
     cancelled: str = ""
 
 
-def run(
-    params: Mapping[str, Any], product: Product, apis: list[Api], request: Request, step: Step, *, check_mode: bool
-) -> RekeyResult:
+def run(login: Login, product: Product, apis: list[Api], request: Request, step: Step, *, check_mode: bool) -> RekeyResult:
     """Run one step of the rekey. Do nothing if that step is not due.
 
     Args:
-        params: the operation's options; see `session.as_operator`.
+        login: that of an operator.
         product: the nodes' product.
         apis: all members of the inventory.
         request: the options of the rekey.
@@ -120,7 +119,7 @@ def run(
     node_holders.refuse_shared_keys(keys)
     declared = _declared_keys(request, keys)
     leader, _ = active_node(apis)
-    with session.as_operator(params, leader) as server:
+    with session.as_operator(login, leader) as server:
         rekey = RekeyServer(server, product, apis)
         needs_repair = step == "begin" and _needs_repair(bundle, rekey)
         if server.node != leader.node:  # another node became active while that check downloaded a snapshot

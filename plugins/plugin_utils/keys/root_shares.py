@@ -20,20 +20,26 @@ from .shares import KeySet, Share
 
 
 def continue_attempt(
-    options: Mapping[str, Any],
     bundle: Bundle,
     operators: Sequence[Operator],
     run_on_node: Callable[[dict[str, Any]], dict[str, Any]],
     *,
+    operator: str,
+    records: Sequence[str],
+    now: float,
+    gnupg_homes: list[str],
     check_mode: bool,
 ) -> dict[str, Any]:
     """Start or continue the operators' attempt, and submit the available shares.
 
     Args:
-        options: options of the operation generate_root.
         bundle: the cluster's unseal bundle.
         operators: the operators in the inventory.
         run_on_node: runs the module root_attempt on the active node with more options, and returns its result.
+        operator: who gets the token.
+        records: the nodes' records of the attempt, as JSON.
+        now: the time of the active node, in seconds since the epoch.
+        gnupg_homes: the keyrings that decrypt shares.
         check_mode: decrypt and send nothing.
 
     Returns:
@@ -43,15 +49,14 @@ def continue_attempt(
         CeremonyError: refused.
         PgpError, BundleError: a step failed.
     """
-    operator, now = options["operator"], options["now"]
     key = recipient_key(operator, operators, bundle)
     declared = [each.name for each in operators]
-    previous = newest(options["records"])
+    previous = newest(records)
     record = next_record(previous, Record(operator, key.fingerprint, bundle.bundle_id, since=now, written=now))
     messages = [unused_token_message(previous)] if previous is not None and previous.message and not record.message else []
     if record.message or check_mode:
         return task_result(record, bundle, declared, changed=check_mode, messages=messages)
-    keyrings = Keyrings.open(options["gnupg_homes"])
+    keyrings = Keyrings.open(gnupg_homes)
     response = run_on_node(
         {
             "fingerprint": record.fingerprint,

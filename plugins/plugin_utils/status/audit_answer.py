@@ -3,6 +3,7 @@
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -30,37 +31,54 @@ _WITHOUT_VERSIONS = ("secrets", "cubbyhole", "team_keys", "auth", "identity", "s
 _SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # a user's subject at Check-in
 
 
+@dataclass(frozen=True, kw_only=True)
+class Query:
+    """What an operator asks. These are options of the action audit_question."""
+
+    path: str = ""  # Find who accessed this path or a path below it.
+    person: str = ""  # Find the requests of this subject or operator.
+    policy: str = ""  # Find who changed this policy.
+    tokens: bool = False  # Find lockers that were opened twice, too late or never.
+    changes: bool = False  # Leave out reads.
+    refused: bool = False  # Find only requests that failed.
+    rotate: bool = False  # List the secrets that `person` has read or written, from all audit files.
+    since: str = ""  # Start of the period in UTC. If empty, it starts one day before its end.
+    before: str = ""  # End of the period in UTC. If empty, it ends now.
+    page: int = 1  # Page to show. Page 1 has the newest entries.
+    lines: int = LIMIT
+
+
 def question(
-    options: Mapping[str, Any], operators: Iterable[Mapping[str, str]], now: datetime, mounts: Iterable[str] = ()
+    query: Query, operators: Iterable[Mapping[str, str]], now: datetime, mounts: Iterable[str] = ()
 ) -> dict[str, Any]:
     """Validate a query. Return `problem` (an error message, or empty) and `search` (options for the module `audit_log`).
 
     Args:
-        options: path, person, policy, since and before, texts or empty; changes, refused, rotate and tokens; page, lines.
+        query: what the operator asks.
         operators: `name` and `subject` of each operator, so that `person` can be an operator's name.
         now: the current time in UTC.
         mounts: the paths of the declared mounts, which can contain slashes.
     """
-    path, person, policy = (str(options[name]).strip().strip("/") for name in ("path", "person", "policy"))
-    if not (path or person or policy or options["tokens"]):
+    path, person, policy = (text.strip().strip("/") for text in (query.path, query.person, query.policy))
+    if not (path or person or policy or query.tokens):
         return {"problem": QUESTIONS}
-    if options["tokens"] and (path or person or policy):
+    if query.tokens and (path or person or policy):
         return {"problem": "tokens=true cannot be combined with path, person or policy."}
     if path and policy:
         return {"problem": "path and policy cannot be combined."}
-    rotate = bool(options.get("rotate"))
+    rotate = query.rotate
     try:
-        if rotate and (not person or policy or options["changes"] or options["refused"]):
+        if rotate and (not person or policy or query.changes or query.refused):
             raise ValueError("rotate=true needs a person, and cannot be combined with policy, changes or refused.")
-        page, lines = options.get("page", 1), options.get("lines", LIMIT)
+        page, lines = query.page, query.lines
         if not 1 <= lines <= MAX_LINES // max(page, 1) and page <= MAX_PAGE:
             raise ValueError(f"lines is {lines}. Write 1 to {MAX_LINES // max(page, 1)}, or ask for a shorter period.")
         if not 1 <= page <= MAX_PAGE:
             raise ValueError(f"page is {page}. Write 1 to {MAX_PAGE}, or ask for a shorter period.")
         path = _parse_option(values.path, "path", path) if path else ""
-        until = _parse_option(values.time, "before", options["before"]) if options["before"] else now
+        until = _parse_option(values.time, "before", query.before) if query.before else now
         earliest = datetime.fromtimestamp(0, UTC) if rotate else until - timedelta(days=1)
-        since = _parse_option(values.time, "since", options["since"]) if options["since"] else earliest
+        since = _parse_option(values.time, "since", query.since) if query.since else earliest
     except (ValueError, OverflowError) as error:
         return {"problem": str(error)}
     if since >= until:
@@ -69,9 +87,9 @@ def question(
     search = {
         "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else _api_paths(path, mounts),
         "person": values.subject(subjects.get(person, person.removeprefix("entity "))),
-        "changes": bool(options["changes"] or policy),
-        "refused": bool(options["refused"]),
-        "tokens": bool(options["tokens"]),
+        "changes": bool(query.changes or policy),
+        "refused": query.refused,
+        "tokens": query.tokens,
         "since": f"{since:{_FORMAT}}",
         "until": f"{until:{_FORMAT}}",
         "limit": MAX_LINES if rotate else lines * page,

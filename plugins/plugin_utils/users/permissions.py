@@ -8,13 +8,13 @@ import hashlib
 import re
 import secrets
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Any
 
 from ...module_utils.errors import RefusedError, SecretsError, UserError
 from ..api import session
 from ..api.api import Api
+from ..api.operator_login import Login
 from ..api.server import Server
 
 _PREFIX = "change-person"
@@ -24,13 +24,11 @@ _PAUSES = (1.0, 2.0)  # seconds before each further attempt
 _OWN_TOKEN = "auth/token/lookup-self"  # noqa: S105 - a path
 
 
-def run_with[Result](
-    params: Mapping[str, Any], api: Api, subject: str, policy: str, change: Callable[[Server], Result]
-) -> Result:
+def run_with[Result](login: Login, api: Api, subject: str, policy: str, change: Callable[[Server], Result]) -> Result:
     """Change a user with temporary permissions, and then remove the permissions that killed runs have left.
 
     Args:
-        params: the operation's options, with the login of a configurator.
+        login: that of a configurator.
         api: API of the active node.
         subject: the user.
         policy: text of the policy.
@@ -41,11 +39,11 @@ def run_with[Result](
     policy += f'\npath "{_OWN_TOKEN}" {{ capabilities = ["read"] }}\n'
 
     def attempt() -> Result:
-        with session.with_temporary_policy(params, api, f"{_PREFIX}-{user}-{now}-{secrets.token_hex(4)}", policy) as server:
+        with session.with_temporary_policy(login, api, f"{_PREFIX}-{user}-{now}-{secrets.token_hex(4)}", policy) as server:
             result = change(server)
             server.read(_OWN_TOKEN)  # raises if the policy was removed, because the verification may then be incomplete
         # The change has succeeded, so do not fail. show_drift lists what remains.
-        with suppress(SecretsError), session.as_operator(params, api) as operator:
+        with suppress(SecretsError), session.as_operator(login, api) as operator:
             _remove_leftovers(operator, user, now)
         return result
 

@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.action import clocks, host_report
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock as locks
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.lock_owner import Process
@@ -268,7 +269,7 @@ def test_a_missing_or_refused_login_fails_only_if_the_lock_is_required(service: 
 def test_the_status_reads_the_lock_and_the_release_that_has_configured_the_service(service: Configured, other: Run) -> None:
     other.lock(lock_options(service))
     node = service.cluster.servers[0].node
-    login = {"token": "", "jwt": service.operator_token, "agent": None, "login_role": "operator"}
+    login = Login(jwt=service.operator_token)
 
     found = host_report._query_api(login, node.name, node.url, node.connect_address, str(service.cluster.ca_file))
 

@@ -25,10 +25,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Ceremony
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_token_findings
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import BundleOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.pgp import encrypt, load_public_key
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import Operator
 from testkit.authority import Authority
 from testkit.local.cluster.ceremony import OPERATORS, Ceremony
 from testkit.local.interrupt import interrupted
@@ -45,8 +46,17 @@ ATTEMPT, UPDATE = OPENBAO.api["generate_root_attempt"], OPENBAO.api["generate_ro
 
 
 def continue_attempt(given, run_on_node, *, check_mode):
-    bundle = arguments.bundle(given, {}, check_mode=check_mode)
-    return root_shares.continue_attempt(given, bundle, arguments.operators(given), run_on_node, check_mode=check_mode)
+    keys = BundleOptions(bundle_file=given["bundle_file"], bundle=given.get("bundle", ""))
+    return root_shares.continue_attempt(
+        keys.read_bundle({}, prefer_option=check_mode),
+        [Operator(**operator) for operator in given["operators"]],
+        run_on_node,
+        operator=given["operator"],
+        records=given["records"],
+        now=given["now"],
+        gnupg_homes=given.get("gnupg_homes", []),
+        check_mode=check_mode,
+    )
 
 
 @dataclass

@@ -7,7 +7,8 @@ import re
 import yaml
 
 from ansible_collections.egi.secrets.plugins.doc_fragments.operation import ModuleDocFragment
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 from testkit.paths import ROOT
 
 SET_BY_THE_ACTION = {"host_report": {"groups": []}}
@@ -17,13 +18,19 @@ def block(file, name):
     return "".join(re.findall(rf'(?ms)^{name} = r?"""(.*?)"""', file.read_text()))
 
 
+def options_class(module):
+    if not (ROOT / f"plugins/action/{module}.py").exists():
+        return BaseOptions
+    action = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{module}").ActionModule
+    return action.options_class() if issubclass(action, Action) else BaseOptions
+
+
 @functools.cache
 def options_of(module):
     """Return the documented options, or else those that an internal action declares."""
     file = ROOT / f"plugins/modules/{module}.py"
     if not file.exists():
-        action = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{module}")
-        return getattr(action.ActionModule, "OPTIONS", {})
+        return options_class(module).argument_spec()
     documented = yaml.load(block(file, "DOCUMENTATION"), yaml.CSafeLoader)
     options = {}
     for fragment in documented.get("extends_documentation_fragment", []):
@@ -43,11 +50,10 @@ def calls(tasks):
 
 def problems(module, given):
     options, given = options_of(module), SET_BY_THE_ACTION.get(module, {}) | given
-    from_inventory = operation.VARIABLES if (ROOT / f"plugins/action/{module}.py").exists() else ()
+    from_inventory = options_class(module).inventory_variables()
     yield from (f"{name} is unknown" for name in given.keys() - options.keys())
     for name, option in options.items():
-        # A required `members` option must be explicit: the inventory's members would be the wrong cluster.
-        if option.get("required") and name not in given and (name not in from_inventory or name == "members"):
+        if option.get("required") and name not in given and name not in from_inventory:
             yield f"{name} is missing"
         value = given.get(name)
         if isinstance(value, str) and "{{" not in value and value not in option.get("choices", [value]):

@@ -51,7 +51,8 @@ def documented() -> dict[str, Any]:
 def accepted(module: str, monkeypatch: pytest.MonkeyPatch) -> Mapping[str, Any]:
     if module in ACTIONS:
         monkeypatch.setattr(preload, "load_common_plugins", lambda: None)  # check_input calls it when it is imported
-        return importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{module}").ActionModule.OPTIONS
+        action = importlib.import_module(f"ansible_collections.egi.secrets.plugins.action.{module}").ActionModule
+        return action.options_class().argument_spec()
     specs: list[Mapping[str, Any]] = []
 
     class Recorder:

@@ -5,9 +5,10 @@ from secrets import token_hex
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments, recovery_guard
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import recovery_guard
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import connect_to
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
@@ -24,7 +25,7 @@ def check_old_members(task: Operation) -> Findings:
         return Findings(recovery_guard.problems([], states, {}, task.excluded_recoveries()))
     # A member that SSH has not read may be the survivor. Stopped servers count as sealed, because the run starts them.
     timeout = values.number(task.optional_variable("vault_cluster_request_timeout") or 5)
-    apis = arguments.connection({"nodes": task.nodes(None), "ca_file": str(Path(ca_file).expanduser()), "timeout": timeout})
+    apis = connect_to(task.nodes(None), str(Path(ca_file).expanduser()), timeout)
     roles = {node.name: node.role for node in observe_nodes(apis)} | dict.fromkeys(stopped, "sealed")
     return Findings(recovery_guard.problems(apis, states, roles, task.excluded_recoveries()))
 

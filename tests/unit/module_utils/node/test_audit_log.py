@@ -2,7 +2,6 @@
 
 import gzip
 import os
-from collections import defaultdict
 from pathlib import Path
 from typing import Any
 
@@ -119,7 +118,7 @@ def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
     ],
 )
 def test_invalid_query_is_refused(options: dict[str, Any], expected: str) -> None:
-    assert expected in audit_answer.question(defaultdict(str, options), OPERATORS, NOW)["problem"]
+    assert expected in audit_answer.question(audit_answer.Query(**options), OPERATORS, NOW)["problem"]
 
 
 @pytest.mark.parametrize("field", [b'"auth":1', b'"auth":{"metadata":1}', b'"response":[1]'])

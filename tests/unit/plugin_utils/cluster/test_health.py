@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import SealStatus
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import health, membership, membership_server, standbys
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.health import AutopilotState, gate_problems
@@ -38,15 +39,15 @@ def test_the_health_gate_uses_the_raft_indexes_that_nodes_report(
     )
     monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(ActiveNode, "read", lambda *_: (autopilot, standbys.Standbys(indexes=indexes)))
-    assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
+    assert (health.wait_until_healthy(Login(), [], {}, 0.0).problems == []) is passed
 
 
 def test_membership_changes_use_the_raft_indexes_that_nodes_report(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(membership_server, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: NODE_INDEXES)
-    active: Any = ActiveNode({})
+    active: Any = ActiveNode(Login())
     monkeypatch.setattr(active, "read", lambda *_: [Peer(name, index=at) for name, at in AUTOPILOT_INDEXES.items()])
-    _, peers = membership_server._read(membership_server.Inputs({}, [], [], membership.Request()), active)
+    _, peers = membership_server._read(membership_server.Inputs(Login(), [], [], membership.Request()), active)
     assert {peer.name: peer.index for peer in peers or ()} == NODE_INDEXES
 
 

@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MembershipError
 from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import membership_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.membership import (
     DEAD,
@@ -121,7 +122,7 @@ def test_a_dead_member_is_checked_again_before_its_removal(monkeypatch: pytest.M
     monkeypatch.setattr(membership_server, "_next_step", lambda *_, **__: next(responses))
     monkeypatch.setattr(time, "sleep", slept.append)
     with pytest.raises(MembershipError, match=r"ifca was not removed.*: add lip"):
-        membership_server.remove_member(membership_server.Inputs({}, [], [], request("ifca")), "ifca")
+        membership_server.remove_member(membership_server.Inputs(Login(), [], [], request("ifca")), "ifca")
     assert slept == [membership_server._RECHECK_DELAY]
 
 

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import BundleOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.bundle import (
     Bundle,
@@ -86,10 +86,10 @@ def test_copies_of_different_bundles_are_refused_and_named(seeds: list[str]) -> 
 
 
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(tmp_path: Path) -> None:
-    params = {"bundle_file": str(tmp_path / "bundle.json"), "bundle": make_bundle().render()}
-    assert arguments.bundle(params, {}, check_mode=True) == make_bundle()
+    options = BundleOptions(bundle_file=str(tmp_path / "bundle.json"), bundle=make_bundle().render())
+    assert options.read_bundle({}, prefer_option=True) == make_bundle()
     with pytest.raises(BundleError, match=r"There is no unseal bundle .* egi\.secrets\.operate\.unseal .* from the nodes"):
-        arguments.bundle(params, {}, check_mode=False)
+        options.read_bundle({}, prefer_option=False)
 
 
 def test_a_bundle_is_replaced_with_mode_0600(tmp_path: Path) -> None:

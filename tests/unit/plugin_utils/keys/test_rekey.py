@@ -19,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Ceremony
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG, OPENBAO
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import SealStatus
+from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import (
@@ -196,7 +197,7 @@ class Model:
         self.fuse = fuse
         for step in steps:
             with using(self):
-                outcome = rekey.run({}, OPENBAO, self.apis(), request, step, check_mode=False)
+                outcome = rekey.run(Login(), OPENBAO, self.apis(), request, step, check_mode=False)
             messages += outcome.messages
             self.keep(outcome.retired.render() if outcome.retired else "", path.read_text(), reached)
         return messages
@@ -255,7 +256,7 @@ def using(model: Model) -> Iterator[None]:
     """Connect the project's code to the model."""
 
     @contextmanager
-    def as_operator(_params: object, api: Api) -> Iterator[Any]:
+    def as_operator(_login: Login, api: Api) -> Iterator[Any]:
         class Server:
             def __init__(self) -> None:
                 self.node = api.node
