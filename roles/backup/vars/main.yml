@@ -20,6 +20,7 @@ __backup_program:  # for the role host_program
     comment: Backups of the secret management service
     home: "{{ __backup_config_dir }}"  # owned by root, so that the user cannot change who may log in
     shell: /bin/sh  # sshd needs a shell to run each key's forced command
+    without_shell: the host receives no backups
     password: "*"
   owned: ["{{ __backup_state_dir }}", "{{ backup_directory }}", "{{ __backup_metrics_dir }}", "{{ __backup_config_dir }}/ssh"]
   launcher:

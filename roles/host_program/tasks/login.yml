@@ -20,6 +20,10 @@
         - inventory_hostname == __host_program_present | first and lookup('egi.secrets.has_login')
         - not ansible_check_mode or __host_program_held.values() is any  # check mode has not created a new AppRole
 
+    - name: Stop here if the host keeps its credentials
+      ansible.builtin.meta: end_role
+      when: __host_program_state.accessor | default('') != '' and inventory_hostname not in __host_program_answer.issued | default({})
+
     - name: Store the credentials of {{ __host_program_spec.command | basename }}
       egi.secrets.host_files:
         files: "{{ __host_program_credentials | map('combine', {'owner': __host_program_owner, 'mode': '0400'}) }}"
@@ -31,7 +35,8 @@
             secret_content: "{{ __host_program_answer.issued[inventory_hostname].secret_id }}"
           - path: "{{ __host_program_spec.login.directory }}/secret-id.accessor"
             content: "{{ __host_program_answer.issued[inventory_hostname].accessor }}"
-      register: __host_program_stored
+      register:
+        __host_program_login_changed: _task.result is not skipped
       when: inventory_hostname in __host_program_answer.issued | default({})
 
     - name: Report hosts without credentials
@@ -43,5 +48,5 @@
           {{ __host_program_answer.not_yet | default('OIDC_ACCESS_TOKEN is not set. Set it, or a working OIDC_AGENT_ACCOUNT.', true) }}
           Then run this playbook again.
       when:
-        - inventory_hostname == __host_program_present | first and __host_program_held.values() is not all
+        - __host_program_state.accessor == ''
         - not lookup('egi.secrets.has_login') or __host_program_answer.not_yet | default('') | length > 0
