@@ -80,6 +80,7 @@
 
 - name: Publish the nodes' metrics
   ansible.builtin.import_playbook: deploy/parts/exporters.yml
+  vars: {__monitoring_verified_later: true}
 
 - name: Install Prometheus
   hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"

@@ -1,7 +1,8 @@
 """The variables of hosts in our inventories, rendered in this process as for a task. Starting Ansible takes seconds."""
 
 from pathlib import Path
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, cast
 
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
@@ -9,6 +10,7 @@ from ansible.template import Templar
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation import findings
 from testkit.paths import ROOT
 
 
@@ -50,5 +52,9 @@ class Inventory:
         """Return the mistakes in the settings that the first task of a role's preflight.yml finds."""
         task = self._loader.load_from_file(str(ROOT / "roles" / role / "tasks/preflight.yml"), trusted_as_template=True)[0]
         templar = self.templar(host, role)
+        if validate := task.get("egi.secrets.validate"):
+            reader = SimpleNamespace(variables=templar.available_variables)
+            reader.variable = lambda name: templar.template(reader.variables[name])
+            return list(findings.run(map(findings.check_named, validate["what"]), cast("Any", reader)).problems)
         templar.available_variables = {**templar.available_variables, **task["vars"]}
         return list(templar.template(task["vars"][f"__{role}_problems"]))

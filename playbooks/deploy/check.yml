@@ -176,6 +176,7 @@
       ansible.builtin.import_role:
         name: monitoring
         tasks_from: preflight
+        rolespec_validate: false  # it declares no option
 
 - name: Check the settings of the backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"

@@ -35,21 +35,10 @@
       ansible.builtin.import_role:
         name: monitoring
         tasks_from: preflight
+        rolespec_validate: false  # it declares no option
 
 - name: Publish the nodes' metrics
   ansible.builtin.import_playbook: parts/exporters.yml
-
-- name: Test the heartbeat
-  hosts: vault
-  strategy: linear
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Send a heartbeat
-      ansible.builtin.include_role:
-        name: monitoring
-        tasks_from: test-heartbeat
-      when: inventory_hostname in monitoring_heartbeat_urls | default({})
 
 - name: Install Prometheus
   hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"

@@ -49,12 +49,9 @@
         tasks_from: preflight
 
     - name: Validate the muted warnings
-      ansible.builtin.assert:
-        that: __mute_problems | length == 0
-        fail_msg: "{{ __mute_problems | join(' ') }} See docs/monitoring.md."
-        quiet: true
-      vars:
-        __mute_problems: "{{ monitoring_muted_warnings | default([]) | egi.secrets.mute_problems(groups, hostvars) }}"
+      egi.secrets.validate:
+        what: [monitoring.mutes]
+        note: See docs/monitoring.md.
       run_once: true
 
     - name: Look for unencrypted private keys in the commit

@@ -1,7 +1,7 @@
 """Filters for host variables and host reports. Keep imports light: every task that uses a filter loads this file."""
 
 from collections import ChainMap
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from typing import Any, cast
 
 from ansible_collections.egi.secrets.plugins.module_utils import products, values
@@ -10,7 +10,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.members import Me
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import decisions
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
-lazy from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import muted_warnings  # each task loads the filters
 
 DOCUMENTATION = """
 name: hosts
@@ -119,13 +118,6 @@ def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
     ]
 
 
-def mute_problems(entries: object, groups: Mapping[str, list[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
-    """Return a message for each invalid entry of monitoring_muted_warnings."""
-    if not entries:
-        return []
-    return muted_warnings.read(entries, groups, hostvars)[1]
-
-
 class FilterModule:
     """Filters for hosts."""
 
@@ -137,7 +129,6 @@ class FilterModule:
             "doubtful_members": decisions.doubtful_members,
             "first_candidate": first_candidate,
             "has_active_node": has_active_node,
-            "mute_problems": mute_problems,
             "newest_recovery": newest_recovery,
             "node_decisions": decisions.node_decisions,
             "product_profile": products.product_profile,

@@ -48,6 +48,14 @@ def integer(value: object) -> int:
     return int(text)
 
 
+def is_within(value: object, low: int, high: int) -> bool:
+    """Return whether a value is a whole number from `low` to `high`."""
+    try:
+        return low <= integer(value) <= high
+    except ValueError:
+        return False
+
+
 def api_ports(port: object, extra_ports: Iterable[object] | None) -> list[int]:
     """Return the ports of a node's API: vault_api_port first, and then vault_server_extra_ports."""
     return [integer(each) for each in (port, *(extra_ports or ()))]

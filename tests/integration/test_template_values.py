@@ -101,7 +101,8 @@ def test_alertmanager_gets_both_addresses_and_its_sender(addresses):
     ],
 )
 def test_addresses_that_would_get_no_mail_are_refused(value, cron, alertmanager):
-    assert (accepts_addresses("endpoint_failover", value), accepts_addresses("monitoring_server", value)) == (
+    problems = Inventory("lab", monitoring_server_mail_to=value).preflight_problems("monitor", "monitoring_server")
+    assert (accepts_addresses("endpoint_failover", value), "monitoring_server_mail_to" not in " ".join(problems)) == (
         cron,
         alertmanager,
     )

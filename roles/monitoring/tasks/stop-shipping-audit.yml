@@ -1,15 +1,4 @@
 # The drop-in is removed last. So the next run restarts rsyslog if this one is interrupted.
-# Most hosts never had it. Unlike `stat`, `raw` starts no Python on the host.
-- name: Check whether the audit log was sent to a central host
-  ansible.builtin.raw: test ! -e {{ __monitoring_audit_drop_in }} || echo {{ __monitoring_audit_drop_in }}
-  register: __monitoring_audit_found
-  changed_when: false
-  check_mode: false
-
-- name: Continue only if the audit log was forwarded
-  ansible.builtin.meta: end_role
-  when: __monitoring_audit_drop_in not in __monitoring_audit_found.stdout
-
 - name: Remove the settings
   ansible.builtin.file:
     path: /etc/rsyslog.d/00-secrets-audit.conf
