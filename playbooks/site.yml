@@ -134,7 +134,6 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

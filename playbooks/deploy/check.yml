@@ -40,74 +40,22 @@
       when: >-
         __site_deploys | default(false) or group_names | intersect(['vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring']) != []
 
-    - name: Fail if a reachable host cannot run commands
-      ansible.builtin.fail:
-        msg: No command can be run on {{ broken | join(', ') }}. Correct the error above. Nothing was changed.
-      vars:
-        broken: >-
-          {{ __reachability_stopped | map('extract', hostvars) | selectattr('reachability_contact', 'defined')
-             | selectattr('reachability_contact', 'failed') | map(attribute='inventory_hostname') }}
-      run_once: true
-      when: broken | length > 0
-
-    - name: Look for unencrypted private keys in the commit
-      egi.secrets.validate:
-        what: [committed_keys.encrypted]
-      run_once: true
-      register: __committed_keys
-
-    - name: Fail at the end of the run if a private key is committed
-      ansible.builtin.include_role:
-        name: reachability
-        tasks_from: fail-later
-      vars:
-        __reachability_problems: "{{ __committed_keys.problems }}"
-      run_once: true
-      when: __committed_keys.problems | length > 0
-
-    - name: Fail if a member is down during the first installation
-      ansible.builtin.include_role:
-        name: vault_cluster
-        tasks_from: require-cluster
-      when: __reachability_down | intersect(groups['vault']) | length > 0
-
-# This reads the hosts, not the cluster's data: a restored backup has the version of its time, and needs a deployment.
-- name: Check that this release can upgrade the service
-  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'dns', 'dyndns') }}"
-  strategy: linear
-  gather_facts: false
-  become: true
-  max_fail_percentage: 0
-  tasks:
-    # The role reachability reuses this result. If it is a problem, that role repeats the check in the next plays, and fails.
-    - name: Read the platform, and which version has deployed the host
+    # The role reachability reuses this result. After a problem, that role repeats the check, and explains what the host lacks.
+    - name: Read the platform, and look for an earlier installation
       egi.secrets.platform:
+        installation: true
+      become: true
       register: __reachability_platform
-      failed_when: false  # the next plays explain what an unsupported host lacks
+      any_errors_fatal: true  # if sudo fails
+      failed_when: false
+      when: group_names | intersect(['vault', 'dns', 'dyndns']) != []
 
-    - name: Look for a release that has recorded no version
-      egi.secrets.deployed_version:
-      register: __deployed_version
-      failed_when: false  # the next plays explain what an unsupported host lacks
-      when: __reachability_platform.deployed | default('') == ''
-
-    - name: Refuse an upgrade from a release before 1.7.0
-      ansible.builtin.fail:
-        msg: >-
-          A release before 1.7.0 has deployed {{ too_old | join(', ') }}.
-          Upgrade to 1.7.0 first: install the commit e3b25105, and run its egi.secrets.site with a login until the status does not
-          report ProgramsDiffer. See docs/upgrading.md.
-          {{ 'If another host has this release already, add it to --limit.' if ansible_limit is defined else '' }}
-          Nothing was changed.
-      vars:
-        recorded: "{{ ansible_play_hosts | map('extract', hostvars, '__reachability_platform') | map(attribute='deployed', default='') }}"
-        found: "{{ ansible_play_hosts | map('extract', hostvars, '__deployed_version') | map(attribute='version', default='') }}"
-        versions: "{{ recorded | zip(found) | map('join') }}"  # a host has only one of them, and a new host has none
-        too_old: "{{ ansible_play_hosts | zip(versions) | selectattr(1) | selectattr(1, 'version', '1.7.0', '<') | map('join', ' with ') }}"
+    - name: Check that the hosts allow this deployment, and look for private keys in the commit
+      egi.secrets.validate:
+        what: [hosts.commands, hosts.first_installation, hosts.upgrade, committed_keys.encrypted]
       run_once: true
-      when:
-        - too_old | length > 0
-        - lookup('egi.secrets.version') not in versions  # after the upgrade, a host that returns late must be able to catch up
+      register:
+        __later_committed_keys: _task.result.problems | default([])
 
 - name: Check the nodes and the settings of the service
   hosts: vault
@@ -254,10 +202,8 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Run this playbook again to check a host when it is back.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Run this playbook again to check a host when it is back.
+      run_once: true
       when: not __site_deploys | default(false)  # site.yml does this once, at its end

@@ -26,9 +26,7 @@
     - role: fedcloud_client
 
   post_tasks:
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a VM is back, run this playbook again.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a VM is back, run this playbook again.
+      run_once: true

@@ -24,7 +24,6 @@
     - role: dns_server
 
   post_tasks:
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -20,11 +20,18 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Fail if a member is down during the first installation
-      ansible.builtin.include_role:
-        name: vault_cluster
-        tasks_from: require-cluster
-      when: __reachability_down | length > 0
+    # The role reachability reuses this result. After a problem, that role repeats the check, and explains what the host lacks.
+    - name: Read the platform, and look for an earlier installation
+      egi.secrets.platform:
+        installation: true
+      register: __reachability_platform
+      any_errors_fatal: true  # if sudo fails
+      failed_when: false
+
+    - name: Check that a first installation has every member
+      egi.secrets.validate:
+        what: [hosts.first_installation]
+      run_once: true
 
     - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
@@ -61,7 +68,6 @@
         name: vault_cluster
         tasks_from: next-step
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -33,6 +33,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Read which clients have logged in
           ansible.builtin.import_role:
@@ -63,9 +64,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a node is back, run this playbook again, so that it stops recording old logins.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a node is back, run this playbook again, so that it stops recording old logins.
+      run_once: true

@@ -17,12 +17,15 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Require SSH to every new host
+    - name: Find the hosts that are down
       ansible.builtin.import_role:
         name: reachability
-        tasks_from: require
-      vars:
-        __reachability_why: The migration needs every new host.
+
+    - name: Require SSH to every new host
+      egi.secrets.validate:
+        what: [hosts.reachable]
+        note: The migration needs every new host.
+      run_once: true
 
     - name: Fail if --limit excludes a new host
       ansible.builtin.include_role:

@@ -26,12 +26,15 @@
         name: migration
         tasks_from: require-old-hosts
 
-    - name: Require SSH to every new host
+    - name: Find the hosts that are down
       ansible.builtin.import_role:
         name: reachability
-        tasks_from: require
-      vars:
-        __reachability_why: The migration needs every new host.
+
+    - name: Require SSH to every new host
+      egi.secrets.validate:
+        what: [hosts.reachable]
+        note: The migration needs every new host.
+      run_once: true
 
     - name: Read the state of the migration
       ansible.builtin.import_role:

@@ -33,14 +33,18 @@
         name: migration
         tasks_from: skip-new-hosts-down
 
-    - name: Require SSH to every new host
+    - name: Find the hosts that are down
       ansible.builtin.import_role:
         name: reachability
-        tasks_from: require
-      vars:
-        __reachability_why: >-
+      when: __migration_new_skipped | length == 0
+
+    - name: Require SSH to every new host
+      egi.secrets.validate:
+        what: [hosts.reachable]
+        note: >-
           A new host that misses the rollback keeps its server and its failover checker. To roll back without it, make sure that it stays
           off, and add it to migration_new_hosts_down.
+      run_once: true
       when: __migration_new_skipped | length == 0
 
     - name: Read the state of the migration

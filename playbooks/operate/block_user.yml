@@ -29,7 +29,9 @@
         - name: Take the lock if it is free
           ansible.builtin.import_role:
             name: vault_cluster
-            tasks_from: try-lock
+            tasks_from: lock
+            rolespec_validate: false
+          vars: { __vault_cluster_lock_if_free: true }
 
         - name: Block the user's logins, and revoke their tokens
           ansible.builtin.import_role:

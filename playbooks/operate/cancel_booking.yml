@@ -34,9 +34,7 @@
         name: endpoint_failover
         tasks_from: book
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Its failover checker reads the change when the node is back.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Its failover checker reads the change when the node is back.
+      run_once: true

@@ -42,9 +42,7 @@
         name: vault_cluster
         tasks_from: discard-root
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a node is back, run this playbook again to remove its record of the token.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a node is back, run this playbook again to remove its record of the token.
+      run_once: true

@@ -49,12 +49,10 @@
         tasks_from: book
       when: __endpoint_failover_books
 
-    - name: Report the hosts that have missed the booking
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Its failover checker reads the change when the node is back.
+    - name: End the booking
+      egi.secrets.end_run:
+        then: Its failover checker reads the change when the node is back.
+      run_once: true
       when: __endpoint_failover_books
 
     - name: End here if this run only books a downtime
@@ -67,6 +65,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Put the site into maintenance, and move the generic names and the leadership to other sites
           ansible.builtin.import_role:
@@ -96,9 +95,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Its failover checker reads the change when the node is back.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Its failover checker reads the change when the node is back.
+      run_once: true

@@ -70,9 +70,7 @@
              + (vault_cluster_root_token.messages | default([vault_cluster_root_attempt.missing | default('')])) }}
       run_once: true
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: You do not need to repeat this run when a node is back.
+    - name: End the run
+      egi.secrets.end_run:
+        then: You do not need to repeat this run when a node is back.
+      run_once: true

@@ -41,6 +41,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Read the checkers' reports
           ansible.builtin.import_role:
@@ -58,9 +59,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Its failover checker reads the change when the node is back.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Its failover checker reads the change when the node is back.
+      run_once: true

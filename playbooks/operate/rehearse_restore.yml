@@ -36,9 +36,7 @@
         backup_record: "{{ record | default('') }}"
         backup_playbook: egi.secrets.operate.rehearse_restore
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Only the backups on the other hosts were considered.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Only the backups on the other hosts were considered.
+      run_once: true

@@ -39,24 +39,24 @@
         name: vault_cluster
         tasks_from: require-all-members
 
-    - name: Require SSH to every member
+    - name: Find the hosts that are down
       ansible.builtin.import_role:
         name: reachability
-        tasks_from: require
-      vars:
-        __reachability_why: A rekey needs SSH to every host, because each must get the new keys. Its server may be stopped.
+
+    - name: Require SSH to every member
+      egi.secrets.validate:
+        what: [hosts.reachable]
+        note: A rekey needs SSH to every host, because each must get the new keys. Its server may be stopped.
+      run_once: true
 
     - name: Hold the lock while the service is changed
       block:
-        - name: Take the lock
+        - name: Take the lock, and check that the checkout is up to date
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
-
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
-          register: vault_config_applied_inventory
+            rolespec_validate: false
+          vars: { __vault_cluster_checkout: recorded }
 
         - name: Compare the unseal bundles, and check that a node can do the rekey
           ansible.builtin.import_role:
@@ -120,7 +120,6 @@
             __backup_keys_replaced: "{{ vault_cluster_init.retired | length > 0 }}"
           when: vault_cluster_init.finished | default(false) and not ansible_check_mode
 
-    - name: Fail if a step has recorded a problem
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: fail-at-end
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -74,9 +74,7 @@
       run_once: true
       when: not ansible_check_mode
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a host is back, run this playbook again.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a host is back, run this playbook again.
+      run_once: true

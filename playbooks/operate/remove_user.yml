@@ -41,6 +41,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Take a backup, and let the other hosts verify it
           ansible.builtin.import_role:
@@ -102,10 +103,8 @@
         - ('vault' in group_names or 'backup' in group_names) and not ansible_check_mode
         - new_backup | default(true) | egi.secrets.boolean
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: >-
+    - name: End the run
+      egi.secrets.end_run:
+        then: >-
           A node gets the removal through Raft when it is back. Its backups still have the user's secrets until they expire.
+      run_once: true

@@ -45,6 +45,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Restore a backup to a temporary server, and submit your shares
           ansible.builtin.import_role:
@@ -62,9 +63,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: Only the backups on the other hosts were considered.
+    - name: End the run
+      egi.secrets.end_run:
+        then: Only the backups on the other hosts were considered.
+      run_once: true

@@ -21,12 +21,15 @@
         options: { dump: str, accept_data_loss: bool }
       run_once: true
 
-    - name: Require SSH to the Dynamic DNS host
+    - name: Find the hosts that are down
       ansible.builtin.import_role:
         name: reachability
-        tasks_from: require
-      vars:
-        __reachability_why: The database is on that host.
+
+    - name: Require SSH to the Dynamic DNS host
+      egi.secrets.validate:
+        what: [hosts.reachable]
+        note: The database is on that host.
+      run_once: true
 
     - name: Replace the database with the dump
       ansible.builtin.import_role:

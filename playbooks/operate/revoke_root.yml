@@ -30,6 +30,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Revoke the first root token, and record this in each unseal bundle
           ansible.builtin.import_role:
@@ -42,7 +43,6 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -23,6 +23,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Rotate the encryption key
           ansible.builtin.import_role:

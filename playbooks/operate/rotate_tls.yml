@@ -51,14 +51,12 @@
 
     - name: Hold the lock while the service is changed
       block:
-        - name: Take the lock
+        - name: Take the lock, and check that the checkout is up to date
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
-
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
+            rolespec_validate: false
+          vars: { __vault_cluster_checkout: recorded }
 
         - name: Decide on the next step
           ansible.builtin.import_role:
@@ -119,6 +117,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Install the new certificates, and check the served ones
           ansible.builtin.import_role:
@@ -130,9 +129,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a node is back, run egi.secrets.site, and then this playbook again to renew its certificate.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a node is back, run egi.secrets.site, and then this playbook again to renew its certificate.
+      run_once: true

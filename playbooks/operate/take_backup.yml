@@ -42,9 +42,7 @@
         taken: The backup {{ __backup_attempt.name }} is taken and verified.
       run_once: true
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a host is back, it gets a new backup automatically.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a host is back, it gets a new backup automatically.
+      run_once: true

@@ -24,6 +24,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+            rolespec_validate: false
 
         - name: Remove the block
           ansible.builtin.import_role:

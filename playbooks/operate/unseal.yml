@@ -50,9 +50,7 @@
       vars:
         __vault_cluster_bundle_id: "{{ bundle_id | default('') }}"
 
-    - name: Report the hosts that have missed this run
-      ansible.builtin.import_role:
-        name: reachability
-        tasks_from: report
-      vars:
-        __reachability_then: When a node is back, run this playbook again to unseal it.
+    - name: End the run
+      egi.secrets.end_run:
+        then: When a node is back, run this playbook again to unseal it.
+      run_once: true

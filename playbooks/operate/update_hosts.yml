@@ -31,14 +31,12 @@
 
     - name: Hold the lock while the service is changed
       block:
-        - name: Take the lock
+        - name: Take the lock, and check that the checkout is up to date
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
-
-        - name: Check that the checkout is up to date, and record its commit
-          egi.secrets.applied_inventory:
-          run_once: true
+            rolespec_validate: false
+          vars: { __vault_cluster_checkout: recorded }
 
         - name: Install the server's release and configuration, and resume an interrupted run
           ansible.builtin.import_role:

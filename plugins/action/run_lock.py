@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import lock_renewal, older_controller
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import lock_renewal, older_controller, terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
     ClusterOptions,
@@ -22,6 +22,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import activ
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, NOT_FOUND
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import ledger
+lazy from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.checkout_check import CheckoutCheck
 
 _BRIEFLY = 1.0  # seconds to wait for a sealed cluster. Any patience above 0 also waits for a long takeover
 
@@ -33,6 +34,7 @@ class Options(ClusterOptions, LoginOptions):
     required: bool = True
     take_over: str = ""
     people: dict[str, str] = {}
+    checkout: Literal["ignored", "recorded"] = "ignored"
 
     def renewal(self) -> lock_renewal.Renewal:
         """Return what a later operation needs to renew the lock."""
@@ -61,11 +63,11 @@ class ActionModule(Operation[Options]):
             # If this run held the lock before the error, report it as still held, so that the run tries to release it.
             lock_state = {"held": kept > 0, "version": kept, "until": 0, "messages": []}
             return {"failed": True, "msg": str(error), **lock_state}
-        if options.state == "held":
-            # Print these as warnings, which Ansible deduplicates, because every play in site.yml takes the lock.
-            for message in outcome.messages:
-                self.warn(message)
-        return {
+        # Ansible prints a warning only once, although every play in site.yml takes the lock.
+        show = self.warn if options.state == "held" else terminal.say
+        for message in outcome.messages:
+            show(message)
+        result = {
             "changed": outcome.before != outcome.after,
             "held": outcome.version > 0,
             "version": outcome.version,
@@ -74,6 +76,16 @@ class ActionModule(Operation[Options]):
             "diff": diff(_lease_as_result(outcome.before), _lease_as_result(outcome.after), "lock"),
             **({lock_renewal.KEY: options.renewal()} if outcome.version else {}),
         }
+        if options.state == "held" and options.checkout == "recorded":
+            result |= self._record_checkout(options, locked=outcome.version > 0)
+        return result
+
+    def _record_checkout(self, options: Options, *, locked: bool) -> dict[str, Any]:
+        try:
+            checked = CheckoutCheck(self, "recorded", locked=locked).run(options.login)
+        except Exception as error:  # the result must have the lock after any error, so that the run releases it
+            return {"failed": True, "msg": f"The checkout cannot be checked. {type(error).__name__}: {error}"}
+        return {"checkout": checked} | {key: checked[key] for key in ("failed", "msg") if key in checked}
 
     def _take(self, options: Options) -> lock.LockResult:
         try:

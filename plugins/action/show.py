@@ -12,6 +12,7 @@ class Options(BaseOptions):
     # Lines of `msg` that a reader approves. If Ansible would mask a part of them, the task fails, and prints nothing.
     needed: list[str] = []
     remedy: str = ""  # Another way to read `needed`, for that failure.
+    last: bool = False  # Print after Ansible's recap, as the result of the run.
 
 
 class ActionModule(Action[Options]):
@@ -31,7 +32,7 @@ class ActionModule(Action[Options]):
             problem = "Nothing is shown, because Ansible would hide names that you must see."
             return result | {"failed": True, "msg": f"{problem} {masking.CAUSES} {options.remedy}".strip()}
         message = options.msg
-        text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
+        text = terminal.as_text(message)
         if text and not self._task.no_log:
-            terminal.say(text)
+            (terminal.conclude if options.last else terminal.say)(text)
         return result | {"changed": False, "msg": message}

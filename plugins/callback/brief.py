@@ -1,11 +1,13 @@
 """A stdout callback that shows only the current task, messages, changes and problems."""
 
+import atexit
 import functools
 import os
 import shutil
 import sys
 import time
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from ansible import context
@@ -29,6 +31,7 @@ description:
     seconds.
   - The playbooks in C(operate) and C(migrate) report their own result, so their changes are listed only with C(--check) or
     C(--diff).
+  - The result of a run and its next step, or the reason of its failure, are printed after the recap.
   - With C(-v), the output is that of Ansible's default callback. This callback never changes the recap or the exit code.
 extends_documentation_fragment: [default_callback, result_format_callback]
 requirements: ["stdout_callback = egi.secrets.brief in ansible.cfg"]
@@ -39,9 +42,26 @@ _PROGRESS_INTERVAL = 20.0  # minimum seconds between progress lines if the outpu
 _SELF_REPORTING_DIRS = ("/playbooks/operate/", "/playbooks/migrate/")
 _DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their message while they run, so a progress line could follow the final message of a playbook.
-_PRINTING_ACTIONS = ("show", "next_step", "check_notifications")
+_PRINTING_ACTIONS = ("show", "next_step", "check_notifications", "end_run")
 _SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
 _MAX_ERROR_LINES = 10  # number of output lines that are shown for a failed command
+_MAX_REPEATED = 300  # characters of an error message that are printed again after the recap
+
+
+@dataclass(frozen=True)
+class _Failure:
+    """The failure of a task, on all hosts with the same message."""
+
+    title: str
+    message: str
+
+    def summary(self) -> str:
+        """Return the text that repeats this failure after the recap. A long message is cut after a line or a sentence."""
+        if len(self.message) <= _MAX_REPEATED:
+            return f"{self.title}\n{self.message}"
+        start = self.message[:_MAX_REPEATED]
+        start = start[: max(start.rfind("\n"), start.rfind(". ") + 1, 0)]
+        return "\n".join(filter(None, [self.title, start, "The whole message is above the recap."]))
 
 
 def _unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
@@ -68,10 +88,15 @@ class CallbackModule(Default):
         self.progress_at = time.monotonic()
         self.task_name = ""
         self.changed: list[str] = []
-        self.failures: dict[str, list[str]] = {}  # message → hosts
+        self.failures: dict[str, dict[str, str]] = {}  # of the current task: message → host → its label
+        self.earlier_failures: dict[str, list[_Failure]] = {}  # by host
+        self.unreachable: list[str] = []  # messages
         self.failed_items: dict[str, list[str]] = {}  # host → reasons
         self.messages: set[str] = set()
         os.environ[terminal.HAS_PROGRESS] = "1" if self.on_terminal else ""
+        self.conclusion = terminal.Conclusion()
+        terminal.Conclusion.current = None if Display().verbosity else self.conclusion
+        atexit.register(self.print_conclusion)  # an interrupted run has no recap
 
     @_unless_verbose
     def v2_playbook_on_play_start(self, play: Play) -> None:
@@ -109,8 +134,8 @@ class CallbackModule(Default):
         for part in _item_results(result.result):
             self.warn(part)
         if not ignore_errors:
-            hosts = self.failures.setdefault(reasons, [])
-            hosts += [] if result.task.run_once and not result.task.delegate_to else [self.host_label(result)]
+            label = "" if result.task.run_once and not result.task.delegate_to else self.host_label(result)
+            self.failures.setdefault(reasons, {})[result.host.get_name()] = label
 
     @_unless_verbose
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
@@ -118,7 +143,8 @@ class CallbackModule(Default):
         reasons = self.reasons(result)
         if not result.task.ignore_unreachable:
             why = " ".join(reasons.rpartition(_SSH)[2].split())
-            terminal.say(f"UNREACHABLE: {self.host_label(result)}: {why}", "red")
+            self.unreachable.append(f"UNREACHABLE: {self.host_label(result)}: {why}")
+            terminal.say(self.unreachable[-1], "red")
 
     @_unless_verbose
     def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
@@ -132,9 +158,31 @@ class CallbackModule(Default):
         super().v2_on_file_diff(result)
 
     def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
-        """Print the recap as the default callback does."""
+        """Print the recap as the default callback does, and then the result of the run or the reason of its failure."""
+        last = [self.failure(message, hosts) for message, hosts in self.failures.items()]
+        self.failures = {}  # so that they are printed only once
         self.end_task()
         super().v2_playbook_on_stats(stats)
+        # The first failures of a host are those that a block has rescued.
+        earlier = [
+            failure for host, found in self.earlier_failures.items() for failure in found[stats.rescued.get(host, 0) :]
+        ]
+        reasons = [*dict.fromkeys(map(_Failure.summary, earlier)), *(f"{each.title}\n{each.message}" for each in last)]
+        concluded = self.print_conclusion()
+        for reason in reasons or ([] if concluded else self.unreachable):
+            terminal.say(reason, "red")
+        self.earlier_failures, self.unreachable = {}, []
+
+    def print_conclusion(self) -> bool:
+        """Print what tasks have passed to `terminal.conclude`, and return whether there was something."""
+        if text := self.conclusion.take():
+            terminal.say(text)
+        return bool(text)
+
+    def failure(self, message: str, hosts: Mapping[str, str]) -> _Failure:
+        """Return a failure of the current task. No host is listed for a run_once task."""
+        labels = ", ".join(sorted(filter(None, hosts.values())))
+        return _Failure(f"FAILED: {self.task_name}{f' [{labels}]' if labels else ''}", message)
 
     def begin_task(self, task: Task) -> None:
         """Report the previous task, and show this one."""
@@ -156,8 +204,10 @@ class CallbackModule(Default):
         if self.changed:
             terminal.say(f"changed: {self.task_name} [{', '.join(sorted(self.changed))}]", "yellow")
         for message, hosts in self.failures.items():
-            where = f" [{', '.join(sorted(hosts))}]" if hosts else ""  # no host is listed for a run_once task
-            terminal.say(f"FAILED: {self.task_name}{where}\n{message}", "red")
+            failure = self.failure(message, hosts)
+            terminal.say(f"{failure.title}\n{message}", "red")
+            for host in hosts:
+                self.earlier_failures.setdefault(host, []).append(failure)
         self.changed, self.failures, self.messages = [], {}, set()
 
     def progress(self, text: str) -> None:
@@ -231,8 +281,7 @@ def _debug_message(result: Mapping[str, Any]) -> str:
     """Return what `debug` prints: its `msg`, or its variable."""
     hidden = ("changed", "failed", "item", "ansible_loop_var")
     shown = [f"{name}: {value}" for name, value in result.items() if name not in hidden and not name.startswith("_")]
-    message = result.get("msg", shown)
-    return "\n".join(map(str, message)) if isinstance(message, list) else str(message)
+    return terminal.as_text(result.get("msg", shown))
 
 
 def _failure_reason(result: Mapping[str, Any]) -> str:

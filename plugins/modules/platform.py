@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Check that a host is supported.
 
-This file must run on every Python that Ansible supports on hosts (3.8), so it imports nothing from this collection.
+This file must run on every Python that Ansible supports on hosts (3.8), so it imports little from this collection.
 """
 
 from __future__ import annotations
@@ -38,6 +38,11 @@ options:
     type: str
     choices: ["3.9", "3.11"]
     default: "3.11"
+  installation:
+    description: Also look for an earlier installation of the service. This needs root, and Python 3.11.
+    type: bool
+    default: false
+    version_added: 2.3.0
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
   diff_mode: {description: Shows changes with C(--diff)., support: none}
@@ -52,6 +57,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 deployed: {description: "The version of this collection that the host has recorded, or empty.", returned: success, type: str}
+installed_by: {description: "RV(deployed), or 1.0.0, which recorded none.", returned: with O(installation), type: str}
+has_bundle: {description: Whether the host has the unseal bundle of a cluster., returned: with O(installation), type: bool}
 ansible_facts:
   description: Facts about the host.
   returned: success
@@ -76,12 +83,21 @@ def interpreter() -> str:
     return str(SYSTEM_PYTHON if same else own)
 
 
+def installation() -> dict[str, object]:
+    """Return what an earlier deployment has left on this host."""
+    # Imported here, because these files need the Python that `main` checks first.
+    from ansible_collections.egi.secrets.plugins.module_utils.node import installations  # noqa: PLC0415
+
+    return {"installed_by": installations.deployed_version(), "has_bundle": installations.has_unseal_bundle()}
+
+
 def main() -> None:
     both = ["apt", "systemd"]
     module = AnsibleModule(
         argument_spec={
             "requires": {"type": "list", "elements": "str", "choices": both, "default": both},
             "python": {"type": "str", "choices": ["3.9", "3.11"], "default": "3.11"},
+            "installation": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -102,6 +118,7 @@ def main() -> None:
             "egi_secrets_architecture": os.uname().machine,
             "egi_secrets_distribution": get_distribution(),
         },
+        **(installation() if module.params["installation"] else {}),
     )
 
 

@@ -38,6 +38,14 @@ options:
     type: str
     default: ""
   people: {description: Maps the subject of each operator to their name., type: dict, default: {}}
+  checkout:
+    description: >-
+      With V(recorded), the task then checks that your checkout of the inventory is up to date, and records its commit.
+      If that fails, the run still holds the lock, and must release it.
+    type: str
+    choices: [ignored, recorded]
+    default: ignored
+    version_added: 2.3.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
@@ -57,4 +65,5 @@ version:
   type: int
 until: {description: "Expiry in seconds since the epoch by the cluster's clock, or 0.", returned: always, type: int}
 messages: {description: Messages for the operator., returned: always, type: list, elements: str}
+checkout: {description: Internal. The result of the check., returned: with O(checkout=recorded), type: dict}
 """

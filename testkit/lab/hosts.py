@@ -63,6 +63,12 @@ class Run:
         return sum(int(match[what]) for match in found)
 
     @property
+    def last_message(self) -> str:
+        """The last line that the run has printed, without the lines of Ansible itself."""
+        lines = [line for line in self.output.splitlines() if line.strip() and not RECAP.search(line)]
+        return [line for line in lines if not line.startswith(("PLAY ", "TASK [", "ok: ", "skipping: "))][-1]
+
+    @property
     def changes(self) -> list[str]:
         """The tasks that changed something, each with the host."""
         task, found = "", []

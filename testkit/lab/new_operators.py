@@ -7,7 +7,7 @@ import pytest
 
 from testkit.lab.checkin import ISSUER, Checkin
 from testkit.lab.controller import Controller
-from testkit.lab.hosts import Lab, Run
+from testkit.lab.hosts import Lab
 from testkit.stand_ins.heartbeats import Receiver
 from testkit.waiting import wait_for
 
@@ -37,21 +37,15 @@ def controller_with_inventory(
     assert controller.files() == installed
 
 
-def last_message(run: Run) -> str:
-    """Return the last line that a run has printed before its recap, without the lines of Ansible itself."""
-    lines = run.output.rpartition("PLAY RECAP")[0].splitlines()
-    return [line for line in lines if line and not line.startswith(("PLAY [", "TASK [", "ok: ", "skipping: "))][-1]
-
-
 def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
     """Install the service with the three runs of the README. Each run must say who does the next one."""
     controller.set(monitoring_heartbeat_urls={node: controller.encrypt(url) for node, url in receiver.urls.items()})
     first = controller.play("site", password=True)
     second = controller.play("operate.unseal", operator="bob")
     last = controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
-    assert last_message(first).startswith("Next: bob or carol runs egi.secrets.operate.unseal. Then alice")
-    assert last_message(second).startswith("Next: alice runs egi.secrets.site, with an access token")
-    assert last_message(last).startswith("The key ceremony is complete.")
+    assert first.last_message.startswith("Next: bob or carol runs egi.secrets.operate.unseal. Then alice")
+    assert second.last_message.startswith("Next: alice runs egi.secrets.site, with an access token")
+    assert last.last_message.startswith("The key ceremony is complete.")
     assert [run.text.count("without a lock") for run in (first, second, last)] == [1, 0, 0]
     unwanted = ("new access token", "cannot connect", "cannot send", "Nobody is notified", "No notifications are configured")
     assert [words for words in unwanted if words in last.text] == []

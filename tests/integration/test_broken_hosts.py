@@ -47,13 +47,16 @@ def play(tmp_path):
     return run
 
 
-def steps(*names):
-    return [{"import_role": {"name": "egi.secrets.reachability", "tasks_from": name}} for name in names]
+def steps(name):
+    return [
+        {"import_role": {"name": "egi.secrets.reachability", "tasks_from": name}},
+        {"egi.secrets.end_run": {}, "run_once": True},
+    ]
 
 
 @pytest.mark.parametrize(("step", "exit_code"), [("main", 4), ("find", 0)])
 def test_the_run_continues_without_hosts_that_cannot_write(play, step, exit_code):
-    code, output = play(steps(step, "report"), full=FULL, frozen=READ_ONLY)
+    code, output = play(steps(step), full=FULL, frozen=READ_ONLY)
 
     assert code == exit_code, output
     (report,) = [task for task in output.split("TASK [") if "NOT REACHED: full, frozen." in task]
@@ -61,7 +64,7 @@ def test_the_run_continues_without_hosts_that_cannot_write(play, step, exit_code
 
 
 def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
-    code, output = play(steps("main", "report"), slow=HANGS)
+    code, output = play(steps("main"), slow=HANGS)
 
     assert (code, "slow: The host hangs" in output, "NOT REACHED: slow." in output) == (4, True, True), output
     assert not Path("/proc", (tmp_path / "slow.pid").read_text().strip(), "cwd").exists(), "the SSH client still runs"
@@ -70,7 +73,7 @@ def test_the_run_continues_without_a_host_that_hangs(play, tmp_path):
 def test_a_dropped_connection_is_retried_but_a_timeout_is_not(play):
     once = 'mkdir "$0.failed" 2> /dev/null || exec sh -c "$command"; echo "Connection {}" >&2; exit 255'
 
-    _, output = play(steps("find", "report"), dropped=once.format("reset by peer"), silent=once.format("timed out"))
+    _, output = play(steps("find"), dropped=once.format("reset by peer"), silent=once.format("timed out"))
 
     assert "NOT REACHED: silent." in output, output
 

@@ -117,7 +117,11 @@ def with_parts(file):
 
 def test_the_playbooks_that_record_the_inventory_stop_for_a_setting_that_has_no_effect():
     strict = {file for file in PLAYBOOKS if "applies_inventory: true" in file.read_text()}
-    recording = {file for file in PLAYBOOKS if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", with_parts(file))}
+    recording = {
+        file
+        for file in PLAYBOOKS
+        if re.search(r"secrets\.applied_inventory:(?!\s+state: read)|checkout: recorded", with_parts(file))
+    }
 
     assert (recording - strict, {file.stem for file in strict - recording}) == (set(), {"validate_inventory", "prepare"})
 

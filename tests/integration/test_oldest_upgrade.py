@@ -31,7 +31,7 @@ def check(tmp_path, versions, *arguments):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
     # The hosts share one /etc, so an extra variable replaces the registered result.
-    reported = {"__deployed_version": {"version": f"{{{{ {versions}.get(inventory_hostname, '') }}}}"}}
+    reported = {"__reachability_platform": {"installed_by": f"{{{{ {versions}.get(inventory_hostname, '') }}}}"}}
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", "egi.secrets.deploy.check", "--check"]
     command += ["-e", json.dumps(reported), *arguments]
     result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from testkit.local.playbooks.unreachable_hosts import play, reachability_step
+from testkit.local.playbooks.unreachable_hosts import END_RUN, play, reachability_step
 
 __all__ = ["play"]  # fixture
 
@@ -14,7 +14,7 @@ def test_later_plays_run_and_the_last_one_names_unreachable_and_failed_hosts(pla
         {"hosts": "vault:dyndns", "any_errors_fatal": True, "tasks": [reachability_step("main")]},
         {"hosts": "dyndns", "tasks": [{"raw": "true"}]},
         {"hosts": "vault", "tasks": [{"raw": "true", "run_once": True}, {"fail": {}, "when": "site_name == 'three'"}]},
-        {"hosts": "vault:dyndns", "tasks": [reachability_step("report")]},
+        {"hosts": "vault:dyndns", "tasks": [END_RUN]},
     ]
     (tmp_path / "play.yml").write_text(json.dumps([each | {"gather_facts": False} for each in plays]))
 

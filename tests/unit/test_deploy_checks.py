@@ -7,6 +7,7 @@ from testkit.paths import ROOT
 
 PLAYBOOKS = [ROOT / "playbooks/site.yml", *sorted(ROOT.glob("playbooks/deploy/*.yml"))]
 INPUT_CHECK = ("check_input", "")
+END = ("end_run", "")
 
 
 def steps(items, folder):
@@ -16,6 +17,8 @@ def steps(items, folder):
             yield from steps_of(folder / file)
         if "egi.secrets.check_input" in item:
             yield INPUT_CHECK
+        if "egi.secrets.end_run" in item:
+            yield END
         if role := item.get("ansible.builtin.import_role") or item.get("ansible.builtin.include_role"):
             yield role["name"], role.get("tasks_from", "main")
         for key in ("pre_tasks", "tasks", "block", "post_tasks"):
@@ -30,7 +33,7 @@ def steps_of(playbook):
 def test_a_deployment_checks_once_before_it_changes_anything_and_reports_at_its_end(playbook):
     found = steps_of(playbook)
 
-    assert (found[0], found.count(INPUT_CHECK), found[-1]) == (INPUT_CHECK, 1, ("reachability", "report"))
+    assert (found[0], found.count(INPUT_CHECK), found[-1]) == (INPUT_CHECK, 1, END)
     for position, (role, file) in enumerate(found):
         if file == "deploy":
             assert found[:position].count((role, "preflight")) == 1, role

@@ -13,8 +13,7 @@ PLAYBOOKS = {
     for file in FILES
     if file.parent.name != "lab"
 }
-# Behaviour → the task file of the role reachability that implements it.
-STEPS = {"Continues": "report", "Refuses": "require", "Reports": None, "Not affected": None}
+BEHAVIOURS = ("Continues", "Refuses", "Reports", "Not affected")
 IMPORTS = [f"ansible.builtin.{name}" for name in ("import_playbook", "import_tasks", "include_tasks")]
 # Playbooks validate their input with these modules, which run on the controller.
 INPUT_CHECKS = {
@@ -25,8 +24,8 @@ INPUT_CHECKS = {
 
 
 def declared(file):
-    found = re.search(rf"(?m)^# Host down +({'|'.join(STEPS)})", file.read_text())
-    assert found, f"{file.name} needs the comment `# Host down`, followed by one of: {', '.join(STEPS)}"
+    found = re.search(rf"(?m)^# Host down +({'|'.join(BEHAVIOURS)})", file.read_text())
+    assert found, f"{file.name} needs the comment `# Host down`, followed by one of: {', '.join(BEHAVIOURS)}"
     return found[1]
 
 
@@ -50,7 +49,7 @@ def tasks_in_order(items, folder):
         if role and role["name"] != "reachability":
             tasks = ROOT / f"roles/{role['name']}/tasks"
             yield from tasks_in_order(load(tasks / f"{role.get('tasks_from', 'main')}.yml"), tasks)
-        elif file := next(filter(None, map(item.get, IMPORTS)), None):
+        elif (file := next(filter(None, map(item.get, IMPORTS)), None)) and "{" not in str(file):  # only a plain file name
             yield from tasks_in_order(load(folder / file), (folder / file).parent)
         elif "hosts" in item or "block" in item:
             roles = [{"ansible.builtin.import_role": {"name": each["role"]}} for each in item.get("roles", ())]
@@ -66,9 +65,11 @@ def load(file):
 
 @pytest.mark.parametrize("name", sorted(PLAYBOOKS))
 def test_a_playbook_implements_its_declared_host_down_behaviour(name):
-    steps = set(imported_steps(load(PLAYBOOKS[name])))
+    tasks = list(tasks_in_order(load(PLAYBOOKS[name]), PLAYBOOKS[name].parent))
+    refuses = any("hosts.reachable" in task.get("egi.secrets.validate", {}).get("what", ()) for task in tasks)
 
-    assert steps & {"report", "require"} == {STEPS[declared(PLAYBOOKS[name])]} - {None}
+    assert refuses == (declared(PLAYBOOKS[name]) == "Refuses")
+    assert declared(PLAYBOOKS[name]) != "Continues" or any("egi.secrets.end_run" in task for task in tasks)
 
 
 @pytest.mark.parametrize("name", sorted(name for name, file in PLAYBOOKS.items() if declared(file) == "Continues"))

@@ -57,8 +57,7 @@ class EditedLab:
         """Run a playbook while `hosts` are down. Assert that it succeeds elsewhere, and lists them as not reached."""
         run = self.run(playbook, *arguments)
         assert (run.returncode, run.recap("failed")) == (4, 0), run.output[-6000:]
-        last_line = run.output.partition("PLAY RECAP")[0].strip().splitlines()[-1]
-        assert last_line.startswith(f"NOT REACHED: {', '.join(hosts)}."), run.output[-3000:]
+        assert run.last_message.startswith(f"NOT REACHED: {', '.join(hosts)}."), run.output[-3000:]
         return run
 
     def paste(self, commands, exit_code=0):

@@ -16,10 +16,10 @@
 
     # The same problems can make a job fail on all hosts, and Ansible then ends the playbook before its last play.
     - name: Report the problems that earlier steps have found
-      egi.secrets.show:
-        msg: "{{ ['This run will fail:'] + __reachability_failures }}"
+      egi.secrets.end_run:
+        preview: true
       run_once: true
-      when: not ansible_check_mode and __reachability_failures | length > 0
+      when: not ansible_check_mode
 
     - name: Run each job once, and check all units (a job that hangs is stopped after at most 30 minutes)
       egi.secrets.verify_jobs:

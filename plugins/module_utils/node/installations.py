@@ -85,6 +85,11 @@ def deployed_version(root: Path = Path("/")) -> str:
     return version.deployed(root) or ("1.0.0" if installed else "")
 
 
+def has_unseal_bundle(root: Path = Path("/")) -> bool:
+    """Return whether this host has the unseal bundle of a cluster. Raises OSError if that cannot be read."""
+    return any(is_file(_files(product, root)[0].with_name("unseal-bundle.json")) for product in PRODUCTS.values())
+
+
 def _files(product: Product, root: Path) -> tuple[Path, Path]:
     """Return the paths of the configuration and the unit."""
     return root / product.paths["config_dir"].lstrip("/") / product.config_file, root / _UNIT_DIRS[0] / product.unit

@@ -18,12 +18,9 @@
   run_once: true
   when: __backup_attempt.name | length > 0
 
-- name: Fail at the end of the run if there is no backup
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems:
+- name: Record a missing backup for the end of the run
+  ansible.builtin.set_fact:
+    __later_backup_before_deletion:
       - >-
         The secrets of {{ __backup_deleted }} were not {{ __backup_change }}, because the backup failed. {{ __backup_attempt.problem }}
         Correct that, and run this again. To continue without a backup, for example on a full disk, add -e new_backup=false.

@@ -9,32 +9,24 @@
   ignore_unreachable: true
   ignore_errors: true  # a broken host must not hold back a revocation. failed_when does not apply if sudo fails
 
-- name: Fail at the end of the run if a key file is missing, or a removal was not recorded
-  ansible.builtin.include_role:
-    name: reachability
-    tasks_from: fail-later
+- name: Record a missing key file or an unrecorded removal for the end of the run
+  ansible.builtin.set_fact:
+    __later_removed_keys: "{{ __later_removed_keys | default([]) + __backup_problems }}"
   vars:
     __backup_unrecorded: >-
       The removal of a PGP key was not recorded, so an old inventory could undo it. {{ vault_config_applied_inventory.removals_unknown }}
-    __reachability_problems: >-  # noqa: var-naming[no-role-prefix] - for that role
+    __backup_problems: >-
       {{ vault_config_applied_inventory.problems
          + ([__backup_unrecorded] if vault_config_applied_inventory.removals_unknown and __backup_recipients is changed else []) }}
-  when: __reachability_problems | length > 0
+  when: __backup_problems | length > 0
 
-- name: Report the nodes that may still encrypt backups to a removed key
+- name: Find the nodes that may still encrypt backups to a removed key
+  egi.secrets.confirm_recipients:
+    login_role: configurator
+    removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
+    outdated_hosts: "{{ vault_config_applied_inventory.outdated_hosts }}"
+  run_once: true
+  register:
+    __later_outdated_recipients: >-
+      hostvars[inventory_hostname].__later_outdated_recipients | default([]) + _task.result.problems | default([])
   when: vault_config_applied_inventory.outdated_hosts | length > 0 and not __backup_deployed_later | default(false)
-  block:
-    - name: Compare the recipients with the removed keys
-      egi.secrets.confirm_recipients:
-        login_role: configurator
-        removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
-        outdated_hosts: "{{ vault_config_applied_inventory.outdated_hosts }}"
-      run_once: true
-      register: __backup_confirmed
-
-    - name: Fail at the end of the run if a node has not dropped a removed key
-      ansible.builtin.include_role:
-        name: reachability
-        tasks_from: fail-later
-      vars:
-        __reachability_problems: "{{ __backup_confirmed.problems }}"  # noqa: var-naming[no-role-prefix] - for that role

@@ -5,13 +5,7 @@
     settings_file: "{{ __backup_config_dir }}/settings.json"
     removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
     add: "{{ vault_config_applied_inventory.allowed_recipients }}"
-  register: __backup_kept_recipients
+  register:
+    __backup_kept_recipients: _task.result
+    __later_recipients: hostvars[inventory_hostname].__later_recipients | default([]) + _task.result.problems | default([])
   failed_when: __backup_kept_recipients.recipients is undefined
-
-- name: Fail at the end of the run if the node lacks a recipient of the inventory
-  ansible.builtin.include_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems: "{{ __backup_kept_recipients.problems }}"  # noqa: var-naming[no-role-prefix] - for that role
-  when: __backup_kept_recipients.problems | length > 0

@@ -6,19 +6,18 @@
     chdir: /
   register: __backup_upload
   changed_when: __backup_upload.stdout | default('') | trim | length > 0
-  failed_when: false  # the next task fails the run at its end
+  failed_when: false  # the run fails at its end
 
 - name: Show the result of the test  # noqa: no-handler - it belongs beside the test, and not at the end of the play
   egi.secrets.show:
     msg: "{{ inventory_hostname }}: {{ __backup_upload.stdout | trim }}"
   when: __backup_upload is changed
 
-- name: Fail at the end of the run if the upload has failed
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: fail-later
+- name: Record a failed upload for the end of the run
+  ansible.builtin.set_fact:
+    __later_upload: "{{ __later_upload | default([]) + [__backup_failure] }}"
+  when: __backup_upload.rc | default(1) != 0
   vars:
-    __reachability_problems: "{{ [] if __backup_upload.rc | default(1) == 0 else [__backup_failure] }}"  # noqa: var-naming[no-role-prefix]
     __backup_failure: >-
       {{ inventory_hostname }} cannot copy to {{ __backup_copy.destination }}:
       {{ __backup_upload.stderr | default(__backup_upload.msg | default(''), true) | trim | regex_replace('[.]$', '') }}.

@@ -24,6 +24,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false
 
 - name: Prepare the departing members for the new host
   ansible.builtin.include_tasks: prepare-leaving-member.yml

@@ -3,6 +3,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false
 
 - name: Wait until all members are healthy, and plan the next change
   ansible.builtin.include_tasks: plan.yml

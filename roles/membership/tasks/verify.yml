@@ -3,6 +3,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false
 
 - name: Wait until every member is a healthy voter that has caught up
   ansible.builtin.include_tasks: plan.yml

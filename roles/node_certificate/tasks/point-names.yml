@@ -31,11 +31,8 @@
   when: __node_certificate_names_in_use | length == 0
 
 # A node that has a certificate orders none, so nothing else would show this.
-- name: Fail at the end of the run if the names were not taken
-  ansible.builtin.include_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems:  # noqa: var-naming[no-role-prefix] - for the role that this task includes
+- name: Record names that were not taken for the end of the run
+  ansible.builtin.set_fact:
+    __later_generic_names:
       - "The generic names were NOT taken. {{ endpoint_failover_pointed.msg }}"
   when: node_certificate_take_names | egi.secrets.boolean and endpoint_failover_pointed.msg is defined

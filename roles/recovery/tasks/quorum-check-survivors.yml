@@ -10,13 +10,16 @@
     quiet: true
   run_once: true
 
-- name: Require SSH to every surviving member
+- name: Find the hosts that are down
   ansible.builtin.import_role:
     name: reachability
-    tasks_from: require
-  vars:
-    __reachability_why: >-
+
+- name: Require SSH to every surviving member
+  egi.secrets.validate:
+    what: [hosts.reachable]
+    note: >-
       Every host in the group vault must get the new list of members. If a host is lost too, move it to the group spare.
+  run_once: true
 
 - name: Check that the run includes all members
   ansible.builtin.include_role:

@@ -1,10 +1,13 @@
 # Changes nothing. plugins/plugin_utils/recovery/restore_plan.py derives __recovery_plan.phase.
-- name: Require SSH to every member
+- name: Find the hosts that are down
   ansible.builtin.import_role:
     name: reachability
-    tasks_from: require
-  vars:
-    __reachability_why: A restore must check that no member has data. To restore without a host, move it to the group spare.
+
+- name: Require SSH to every member
+  egi.secrets.validate:
+    what: [hosts.reachable]
+    note: A restore must check that no member has data. To restore without a host, move it to the group spare.
+  run_once: true
 
 - name: Check that the run includes all members
   ansible.builtin.include_role:

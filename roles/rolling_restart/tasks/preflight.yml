@@ -5,12 +5,15 @@
     tasks_from: require-all-members
     public: false
 
-- name: Require SSH to every member
+- name: Find the hosts that are down
   ansible.builtin.import_role:
     name: reachability
-    tasks_from: require
-  vars:
-    __reachability_why: While a member is down, a restart of another one can leave the cluster without a quorum.
+
+- name: Require SSH to every member
+  egi.secrets.validate:
+    what: [hosts.reachable]
+    note: While a member is down, a restart of another one can leave the cluster without a quorum.
+  run_once: true
 
 - name: Read the state of the nodes
   ansible.builtin.import_role:

@@ -7,14 +7,9 @@
     after_restore: "{{ __vault_config_after_restore | default(false) }}"
     teams: "{{ team_secrets_teams }}"
   run_once: true
-  register: __team_secrets_configured
-
-- name: Fail at the end of the run if a key was not generated
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems: "{{ __team_secrets_configured.problems }}"
+  register:
+    __team_secrets_configured: _task.result
+    __later_team_keys: hostvars[inventory_hostname].__later_team_keys | default([]) + _task.result.problems | default([])
 
 - name: Show new keys and former members
   egi.secrets.show:

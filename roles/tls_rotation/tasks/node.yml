@@ -3,6 +3,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false
 
 # No spare node is needed, because a reload does not restart the server.
 - name: Wait until the nodes in this play are healthy

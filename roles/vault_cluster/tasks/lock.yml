@@ -8,6 +8,13 @@
     required: "{{ vault_cluster_lock_required | egi.secrets.boolean }}"
     take_over: "{{ vault_cluster_lock_take_over }}"
     people: "{{ __vault_cluster_people }}"
+    checkout: "{{ __vault_cluster_checkout | default('ignored') }}"  # `recorded` in a playbook that applies the inventory
   run_once: true
-  register: vault_cluster_lock
+  register:
+    vault_cluster_lock: _task.result
+    # A renewal keeps the earlier result.
+    vault_config_applied_inventory: >-
+      _task.result.checkout | default(hostvars[inventory_hostname].vault_config_applied_inventory | default({}))
+  # An urgent change that cannot disturb another run must not wait for one. If the login failed, the next task reports that.
+  failed_when: _task.result is failed and not __vault_cluster_lock_if_free | default(false)
   changed_when: false  # the lock does not count as a change of the service

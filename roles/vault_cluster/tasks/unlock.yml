@@ -8,9 +8,3 @@
   register: vault_cluster_lock
   changed_when: false  # the lock does not count as a change of the service
   when: __vault_cluster_locked
-
-- name: Show messages about the lock
-  ansible.builtin.debug:
-    msg: "{{ __vault_cluster_lock_messages }}"
-  run_once: true
-  when: __vault_cluster_lock_messages | length > 0

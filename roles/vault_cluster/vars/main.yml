@@ -30,7 +30,6 @@ __vault_cluster_has_restore: >-
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"
-__vault_cluster_lock_messages: "{{ vault_cluster_lock.messages | default([]) }}"
 __vault_cluster_people: >-
   {{ vault_config_operators | default([]) | items2dict(key_name='subject', value_name='name') }}
 

@@ -28,16 +28,14 @@
     __vault_config_prefer_access_token: "{{ __vault_config_root_valid }}"  # tests the operators' login before the root token is revoked
   when: not (ansible_check_mode and __vault_config_root_valid)  # in check mode, the operators' login does not exist yet
 
-- name: Fail at the end of the run if the service is not as declared
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems: "{{ vault_config_outcome.problems | default([]) }}"
+- name: Record differences from the inventory for the end of the run
+  ansible.builtin.set_fact:
+    __later_configuration: "{{ __later_configuration | default([]) + vault_config_outcome.problems | default([]) }}"
+  run_once: true
 
 - name: Show why changes wait, because a later step can fail without them
-  egi.secrets.show:
-    msg: "{{ __reachability_recorded }}"
+  egi.secrets.end_run:
+    preview: true
   run_once: true
   when: vault_config_outcome.waits | default(false)
 

@@ -13,10 +13,8 @@
     remedy: To read the plan anyway, add -e plan_file=plan.md, because Ansible hides nothing in a file.
   run_once: true
 
-- name: Fail at the end of the run if the service is not as declared
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: fail-later
-  vars:
-    __reachability_problems: "{{ vault_config_outcome.problems | default([]) }}"
+- name: Record differences from the inventory for the end of the run
+  ansible.builtin.set_fact:
+    __later_configuration: "{{ __later_configuration | default([]) + vault_config_outcome.problems | default([]) }}"
+  run_once: true
   when: not ansible_check_mode and __vault_config_login_role == 'configurator'  # a plan has them in its notes

@@ -41,6 +41,7 @@ def assert_brief_output(folder):
     text, _, recap = result.stdout.partition("\nPLAY RECAP")
     lines = [line for line in text.splitlines() if not line.startswith(("... ", "censored: "))]
     failure = ["FAILED: Fail [one, two]", "non-zero return code", "the reason"]
-    assert lines == ["changed: Change something [one, two]", "first", "second", "third", *failure]
+    assert lines == ["changed: Change something [one, two]", "first", "second", "third"]
+    assert recap.splitlines()[-len(failure) :] == failure
     assert "missing-file" in result.stderr
     assert (result.returncode, recap.count("failed=1")) == (2, 2)

@@ -37,5 +37,8 @@ def play(tmp_path):
     return run
 
 
+END_RUN = {"egi.secrets.end_run": {}, "run_once": True}
+
+
 def reachability_step(name):
     return {"import_role": {"name": "egi.secrets.reachability", "tasks_from": name}}

@@ -246,7 +246,7 @@ def deploy_recipients(clone, nodes, options="", code=0):
             "template": {"src": str(template), "dest": "{{ __backup_config_dir }}/settings.json"},
             "vars": {"backup_host": {"audit_days": 1}},
         },
-        {"import_role": {"name": "egi.secrets.reachability", "tasks_from": "fail-at-end"}},
+        {"egi.secrets.end_run": {}, "run_once": True},
     ]
     return run_tasks(clone, tasks, f"{nodes.options()} {options}", code)
 

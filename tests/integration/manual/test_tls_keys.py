@@ -63,7 +63,7 @@ def test_the_check_for_committed_keys_defers_its_failure_to_the_final_report(rep
     git(repository.folder, "add", "--force", KEY)
     commit(repository.folder)
     plays = yaml.safe_load((ROOT / "playbooks/deploy/check.yml").read_text())
-    steps = [task for play in plays for task in play["tasks"] if "__committed_keys" in str(task)]
+    steps = [task for play in plays for task in play["tasks"] if "__later_committed_keys" in str(task)]
     end = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())[-1]
     own = [{"hosts": "vault", "gather_facts": False, "tasks": [*steps, {"egi.secrets.show": {"msg": "Deployed."}}]}, end]
     (repository.folder.parent / "play.yml").write_text(yaml.safe_dump(own))

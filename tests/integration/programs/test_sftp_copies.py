@@ -16,7 +16,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.egi.secrets.plugins.filter import rclone as rclone_filter
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import rclone
-from testkit.local.playbooks.unreachable_hosts import play, reachability_step
+from testkit.local.playbooks.unreachable_hosts import END_RUN, play
 from testkit.local.servers import LOOPBACK
 from testkit.manual import Page, filled_in
 from testkit.paths import ROOT
@@ -104,7 +104,7 @@ def deploy(host, play, tmp_path):
     test = tasks["Test the copy to S3 or SFTP"]
     test["include_role"] = {"name": "egi.secrets.backup", "tasks_from": test.pop("ansible.builtin.include_tasks")}
     steps = [yaml.safe_load((ROLE / "tasks/preflight.yml").read_text())[0], {"egi.secrets.host_files": {"files": [config]}}]
-    steps += [test, {"debug": {"msg": "The next role runs"}}, reachability_step("fail-at-end")]
+    steps += [test, {"debug": {"msg": "The next role runs"}}, END_RUN]
     own = {"__backup_config_dir": str(host.directory), "__backup_user": ACCOUNT.pw_name}
     own |= {"backup_address": LOOPBACK, "backup_source_addresses": [LOOPBACK]}
     (tmp_path / "inventory/group_vars").mkdir()

@@ -31,7 +31,7 @@ def play(directory: Path, entry_point: str, variables: dict[str, object], *befor
     task = {"ansible.builtin.include_role": {"name": "egi.secrets.node_certificate", "tasks_from": entry_point}}
     host = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "site_name": "here"}
     (directory / "hosts.yml").write_text(json.dumps({"vault": {"hosts": {"here": host | variables}}}))
-    end = {"ansible.builtin.include_role": {"name": "egi.secrets.reachability", "tasks_from": "fail-at-end"}}
+    end = {"egi.secrets.end_run": {}, "run_once": True}
     (directory / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task, end]}]))
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(directory)}

@@ -286,7 +286,11 @@ def test_no_role_and_no_emergency_playbook_can_record_or_stop():
     deployments = ["check", "client", "dns", "dyndns", "monitoring", "teams", "user_dns"]
     deployments += [f"parts/{name}" for name in ("backup", "config", "failover", "vault")]
 
-    assert {file for file in files if re.search(r"secrets\.applied_inventory:(?!\s+state: read)", file.read_text())} == {
+    assert {
+        file
+        for file in files
+        if re.search(r"secrets\.applied_inventory:(?!\s+state: read)|checkout: recorded", file.read_text())
+    } == {
         *(ROOT / f"playbooks/deploy/{name}.yml" for name in deployments),
         *(ROOT / f"playbooks/operate/{name}.yml" for name in operations),
     }
