@@ -1,5 +1,5 @@
 - name: Check the settings
-  ansible.builtin.include_tasks: preflight.yml
+  ansible.builtin.import_tasks: preflight.yml
 
 - name: Install auto-unseal
   ansible.builtin.import_tasks: deploy.yml

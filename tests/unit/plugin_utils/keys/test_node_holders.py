@@ -6,7 +6,6 @@ from types import SimpleNamespace
 
 import pytest
 from ansible.template import trust_as_template
-from yaml import safe_load
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
@@ -15,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import 
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Share
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import lost_secrets
 from testkit.inventories import Inventory
-from testkit.paths import ROOT
+from testkit.local.plugins import run_plugin
 from testkit.unit.bundles import make_bundle, message
 from testkit.unit.status_parts import status_with
 
@@ -97,16 +96,14 @@ def test_the_status_reports_auto_unseal_problems(report, alerts):
     ],
 )
 def test_the_preflight_validates_auto_unseal_settings(variables, expected):
-    (task,) = safe_load((ROOT / "roles/auto_unseal/tasks/preflight.yml").read_text())
-    all_variables = (
-        {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables | task["vars"]
-    )
-    trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in all_variables.items()}
+    facts = {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables
+    trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in facts.items()}
     templar = Inventory("lab", **trusted).templar("vault-infn", "auto_unseal")
 
-    problems = templar.evaluate_expression(trust_as_template("__auto_unseal_problems"))
+    result = run_plugin("validate", what=["auto_unseal.settings"], task_vars=templar.available_variables)
 
-    assert [expected in problem for problem in problems] == ([True] if expected else [])
+    assert [expected in line for line in result.message.splitlines()[:-1]] == ([True] if expected else [])
+    assert result.failed is bool(expected)
 
 
 @pytest.mark.parametrize(("declared", "named"), [(["alice", "carol"], "carol"), (["alice"], "bob or carol")])
