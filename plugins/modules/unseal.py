@@ -75,7 +75,7 @@ nodes:
   elements: dict
   sample:
     - {name: vault-infn, role: sealed, initialized: true, sealed: true, progress: 1, threshold: 2, missing: 1,
-       holders: [ifca]}
+       holders: [ifca], failures: []}
 accepted_by:
   description: The nodes that this task has unsealed with the current keys of the bundle.
   returned: always

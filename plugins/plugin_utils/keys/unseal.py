@@ -250,18 +250,19 @@ class _Run:
     def result(self, *, check_mode: bool) -> UnsealResult:
         """Return the result of the run."""
         messages = list(dict.fromkeys(error for shares in self.shares_of_keys.values() for error in shares.errors))
-        failures = []
-        if rejecting := [name for name, node in self.results.items() if node.rejected]:
-            failures.append(
+        rejecting = [name for name, node in self.results.items() if node.rejected]
+        for name in rejecting:
+            self.results[name].failures.append(
                 f"{self.other_sets.commands(rejecting)} The server on {', '.join(rejecting)} does not accept the shares in "
                 f"the unseal bundle {self.bundle.bundle_id[:12]}. See docs/runbooks/unseal.md#if-there-are-several-key-sets."
             )
+        nodes = sorted(self.results.values(), key=lambda node: not node.rejected)  # this error has the command to run next
+        failures = list(dict.fromkeys(failure for node in nodes for failure in node.failures))
         for node in self.results.values():
             messages += node.messages
-            failures += node.failures
             if node.state.role == "unreachable" and not (node.blocked or node.refused):
                 messages.append(f"{node.state.problem} It was skipped. Run {UNSEAL_PLAYBOOK} when it responds again.")
-            elif node.missing and not (node.failures or node.rejected or (check_mode and self.shares.count >= node.missing)):
+            elif node.missing and not (node.failures or (check_mode and self.shares.count >= node.missing)):
                 messages.append(self._missing_message(node))
         changed = any(node.changed for node in self.results.values())
         if check_mode:

@@ -78,6 +78,7 @@ class NodeResult:
             "threshold": self.threshold,
             "missing": self.missing,
             "holders": self.holders,
+            "failures": self.failures,
         }
 
 

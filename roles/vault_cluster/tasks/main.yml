@@ -12,21 +12,29 @@
   vars:
     __vault_cluster_for_unseal: true
 
-# The bundle contains the key shares, each encrypted with an operator's PGP key.
 - name: Write the unseal bundle to each node
   ansible.builtin.include_tasks: write-bundle.yml
+  vars:
+    __vault_cluster_for_unseal: true
   when: not __vault_cluster_copy_is_current
 
 - name: Record whether a server is started with data, for later rekeys
   ansible.builtin.import_tasks: record-starts.yml
 
-- name: Submit shares to sealed nodes, and verify the members
-  ansible.builtin.import_tasks: submit-shares.yml
+- name: Submit shares to sealed nodes, and wait for the members
+  ansible.builtin.include_tasks: submit-shares.yml
+  register: vault_cluster_unseal
+  when: __vault_cluster_unsettled
 
-- name: End a restore that was finished without restore_cluster
-  ansible.builtin.include_tasks: end-finished-restore.yml
-  when:
-    - vault_server_state.restore | default(none) is not none
-    - not (vault_server_state.restore.run_ended or vault_server_state.restore.abandoned)  # see after-unseal.yml
-    - __vault_cluster_view.shares_complete
-    - not __vault_cluster_in_restore | default(false)
+# It is not an error if a node still needs the shares of other operators.
+- name: Verify that the members match the inventory
+  egi.secrets.validate:
+    what: [cluster.voters]
+  run_once: true
+  when: __vault_cluster_view.shares_complete
+
+- name: End a restore that is finished or abandoned
+  ansible.builtin.include_tasks: end-restore.yml
+  vars:
+    __vault_cluster_finishes_restore: "{{ not __vault_cluster_in_restore | default(false) }}"
+  when: (__vault_cluster_has_restore or __vault_cluster_has_abandoned_restore) and __vault_cluster_view.shares_complete

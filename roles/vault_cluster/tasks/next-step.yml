@@ -14,6 +14,12 @@
     - __vault_cluster_view.active | length > 0
     - __vault_cluster_missed | length > 0
 
+- name: Say that the first root token is still valid
+  egi.secrets.show:
+    msg: "{{ __vault_cluster_root_message }}"
+  run_once: true
+  when: __vault_cluster_root_valid
+
 - name: Print the next step for each operator
   egi.secrets.next_step:
     nodes: "{{ vault_cluster_unseal.nodes | default([]) }}"

@@ -4,8 +4,21 @@
   vars:
     __vault_cluster_for_unseal: true
 
-- name: Submit shares to sealed nodes, and verify the members
-  ansible.builtin.import_tasks: submit-shares.yml
+- name: Submit shares to sealed nodes, and wait for the members
+  ansible.builtin.include_tasks: submit-shares.yml
+  register: vault_cluster_unseal
+  when: __vault_cluster_unsettled
+
+# It is not an error if a node still needs the shares of other operators.
+- name: Verify that the members match the inventory
+  egi.secrets.validate:
+    what: [cluster.voters]
+  run_once: true
+  when: __vault_cluster_view.shares_complete
+
+- name: End a restore that is abandoned
+  ansible.builtin.include_tasks: end-restore.yml
+  when: __vault_cluster_has_abandoned_restore and __vault_cluster_view.shares_complete
 
 - name: Report that the cluster is complete
   ansible.builtin.debug:

@@ -1,4 +1,23 @@
 ---
+# The bundle contains the key shares, each encrypted with an operator's PGP key.
+- name: Archive the keys that the node's copy is about to lose
+  egi.secrets.host_files:
+    files:
+      - path: "{{ __vault_cluster_profile.paths.config_dir }}/{{ __vault_cluster_archive.key }}"
+        content: "{{ __vault_cluster_archive.value }}"
+        mode: "0600"
+  loop: "{{ __vault_cluster_archives[vault_node_id] | default({}) | dict2items }}"
+  loop_control: { loop_var: __vault_cluster_archive, label: "{{ __vault_cluster_archive.key }}" }
+  register: __vault_cluster_archived
+  failed_when: __vault_cluster_archived is failed and not __vault_cluster_for_unseal | default(false)  # an unseal continues
+
+- name: Record that this server has initialised the cluster, for later rekeys
+  ansible.builtin.copy:
+    content: ""
+    dest: "{{ __vault_cluster_start_mark }}"
+    mode: "0600"
+  when: vault_cluster_init.initialised | default('') == vault_node_id
+
 - name: Replace the node's copy, unless its keys could not be archived
   vars:
     __vault_cluster_not_archived: "{{ __vault_cluster_archived.results | default([]) | rejectattr('changed_paths', 'defined') }}"

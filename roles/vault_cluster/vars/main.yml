@@ -12,6 +12,7 @@ __vault_cluster_view: >-
        hostvars, ansible_play_hosts, preflight=vault_cluster_preflight | default(none), unseal=vault_cluster_unseal | default(none)) }}
 
 __vault_cluster_node_sealed: "{{ (vault_cluster_member.server.health | default({}, true)).sealed | default(false) }}"
+__vault_cluster_unsettled: "{{ not __vault_cluster_view.settled or __vault_cluster_node_sealed or __vault_cluster_has_restore }}"
 
 # Valid only until the node's copy is written for the first time after read-member-state.yml.
 __vault_cluster_copy_is_current: "{{ vault_cluster_member.bundle_protected and vault_cluster_member.bundle == vault_cluster_init.bundle }}"
@@ -27,6 +28,13 @@ __vault_cluster_root_recorded_message: >-
 __vault_cluster_restore_ids: "{{ vault_server_state.restore_ids | default({}, true) }}"
 __vault_cluster_has_restore: >-
   {{ vault_server_state.restore | default(none) is not none or __vault_cluster_restore_ids.left_behind | default('') | length > 0 }}
+__vault_cluster_has_abandoned_restore: >-
+  {{ (__vault_cluster_restore_ids.left_behind | default('') ~ __vault_cluster_restore_ids.abandoned | default('')) | length > 0 }}
+__vault_cluster_restore_ended: >-
+  {{ vault_server_state.restore.run_ended | default(false) or vault_server_state.restore.abandoned | default(false) }}
+__vault_cluster_restore_files:
+  - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore.snap", state: absent }
+  - { path: "{{ __vault_cluster_profile.paths.config_dir }}/restore-in-progress", state: absent }
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"
@@ -41,9 +49,6 @@ __vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default(''
 __vault_cluster_root_message: >-
   The first root token is still valid. It is in the unseal bundle, encrypted to {{ vault_cluster_init.root_token.operator }}, who must
   run egi.secrets.site with an access token. That run creates the operators' logins and revokes the token.
-__vault_cluster_messages: >-
-  {{ (vault_cluster_unseal.messages | default([]))
-     + ([__vault_cluster_root_message] if __vault_cluster_root_valid else []) }}
 
 # Only a server with this file may do a rekey. systemd deletes the directory when the server stops.
 __vault_cluster_start_mark: "{{ __vault_cluster_profile.paths.runtime_dir }}/started-with-data"

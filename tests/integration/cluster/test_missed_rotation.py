@@ -44,9 +44,13 @@ def shell(nodes, command, token="", **variables):
 
 
 def play(nodes, *files, **variables):
-    """Run task files of the role vault_cluster on unsealed nodes."""
+    """Run task files of the role vault_cluster on unsealed nodes, and the check of the members after `submit-shares`."""
     home = nodes.cluster.directory
     tasks = [{"import_role": {"name": "egi.secrets.vault_cluster", "tasks_from": file}} for file in files]
+    if "submit-shares" in files:
+        tasks.insert(
+            files.index("submit-shares") + 1, {"egi.secrets.validate": {"what": ["cluster.voters"]}, "run_once": True}
+        )
     (home / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
     paths = {"socket": f"{home}/{{{{ vault_node_id }}}}/bao.sock", "config_dir": str(home)}
     (home / "extra.yml").write_text(

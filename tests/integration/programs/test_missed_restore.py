@@ -40,8 +40,9 @@ def test_all_hosts_get_the_time_of_a_restore_that_a_deployment_finishes(tmp_path
         {"import_role": {"name": "egi.secrets.backup", "tasks_from": "missed-restore"}},
     ]
     play = {"hosts": "vault", "gather_facts": False, "collections": ["egi.secrets"], "tasks": steps}
+    play["vars_files"] = [str(ROOT / "roles/vault_cluster/vars/main.yml")]
     (tmp_path / "play.json").write_text(json.dumps([play]))
-    (tmp_path / "end-finished-restore.yml").symlink_to(ROOT / "roles/vault_cluster/tasks/end-finished-restore.yml")
+    (tmp_path / "end-restore.yml").symlink_to(ROOT / "roles/vault_cluster/tasks/end-restore.yml")
     (tmp_path / "restore-in-progress").touch()
     variables = {
         "__backup_state_dir": "{{ inventory_dir }}/{{ inventory_hostname }}",
