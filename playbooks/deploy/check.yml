@@ -108,9 +108,9 @@
       when: __site_deploys | default(false)
 
     - name: Check that the servers run the build of the default source
-      ansible.builtin.include_role:
-        name: vault_server
-        tasks_from: check-build
+      egi.secrets.validate:
+        what: [server.build]
+      any_errors_fatal: true
       when: __site_deploys | default(false) and 'vault_server_source' not in hostvars[inventory_hostname]
 
 - name: Check the hosts that publish metrics

@@ -37,7 +37,7 @@ def tls_host(name: str, ca_file: Path, trusts: Authority, *, leads: bool = False
         "vault_generic_names": ["vault.test"],
         "vault_server_tls_ca_file": str(ca_file),
         "vault_cluster_ca_file": str(ca_file),
-        "tls_rotation_pending": pending,
+        "__vault_server_decided": {"certificate_pending": pending},
         "vault_server_state": {
             "running": True,
             "server": {"leader": {"is_self": leads}},

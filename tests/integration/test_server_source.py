@@ -29,8 +29,8 @@ def check(tmp_path):
     settings = mirror.publish(tmp_path / "mirror", VERSION, tmp_path / "bao")
     settings |= {"vault_version": VERSION, "vault_product": "openbao", "vault_cache_dir": str(tmp_path / "cache")}
     tasks = [
-        {"import_role": {"name": "egi.secrets.vault_server", "tasks_from": name}}
-        for name in ("download-release", "check-build")
+        {"import_role": {"name": "egi.secrets.vault_server", "tasks_from": "download-release"}},
+        {"egi.secrets.validate": {"what": ["server.build"]}},
     ]
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
 

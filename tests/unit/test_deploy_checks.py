@@ -35,5 +35,5 @@ def test_a_deployment_checks_once_before_it_changes_anything_and_reports_at_its_
 
     assert (found[0], found.count(INPUT_CHECK), found[-1]) == (INPUT_CHECK, 1, END)
     for position, (role, file) in enumerate(found):
-        if file == "deploy":
+        if file == "deploy" or (role, file) == ("vault_server", "main"):
             assert found[:position].count((role, "preflight")) == 1, role

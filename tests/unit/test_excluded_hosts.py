@@ -50,7 +50,9 @@ def test_a_ca_is_not_removed_while_members_are_excluded(tmp_path):
     state = {"tls": {"trust": [valid], "served": valid, "authorities": []}}
 
     message = validate(
-        "server.ca", {"vault_server_state": state, "vault_server_tls_ca_file": str(Authority(tmp_path).ca_file)}
+        "server.ca",
+        {"vault_server_state": state, "vault_server_tls_ca_file": str(Authority(tmp_path).ca_file)},
+        __vault_server_decided={"write_tls": True},
     )
 
     assert "has not reached b and c" in message

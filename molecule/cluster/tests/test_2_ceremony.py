@@ -50,7 +50,7 @@ def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
 
 def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
     """Kill the run after a module has received all nodes' TLS keys, so that any temporary file would be left behind."""
-    killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Fail if the TLS files are unusable" in header)
+    killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Check that the TLS files of all nodes" in header)
     assert killed.returncode < 0, killed.output[-3000:]
     keys = [line for path in lab.state.glob("tls/*.key") for line in lab.secret(path).splitlines()]
     lines = [line for line in keys if not line.startswith("-----")]

@@ -20,7 +20,9 @@
         - name: Deploy the server on each node
           ansible.builtin.import_role:
             name: vault_server
-            tasks_from: deploy
+            rolespec_validate: false
+          vars:
+            __vault_server_preflight_done: true
 
         - name: Initialise, join and unseal the cluster
           ansible.builtin.import_role:

@@ -74,7 +74,7 @@ def next_step(
     """Decide on the next step of a rotation; see `rotation.decide`.
 
     Args:
-        hosts: variables of the nodes, with vault_server_state, tls_rotation_pending and tls_rotation_checker_ca.
+        hosts: variables of the nodes, with vault_server_state, __vault_server_decided and tls_rotation_checker_ca.
         listeners: state of all listeners, from the module tls_listeners.
         new: the inventory's certificate of each node, from the operation tls_files.
         vms: variables of the users' VMs, with fedcloud_client_trusted.
@@ -91,7 +91,8 @@ def next_step(
     own = cas.hashes_in_file("vault_cluster_ca_file", nodes[0]["vault_cluster_ca_file"])
     clients.append(rotation.Client("this controller", "vault_cluster_ca_file", own, own))
     clients += [client for host in vms for client in _vm_clients(host, cas)]
-    pending = [host["inventory_hostname"] for host in sorted(nodes, key=_is_active) if host["tls_rotation_pending"]]
+    in_order = sorted(nodes, key=_is_active)
+    pending = [host["inventory_hostname"] for host in in_order if host["__vault_server_decided"]["certificate_pending"]]
     renewals = [rotation.Renewal(name, frozenset((new.get(name) or {}).get("authorities", []))) for name in pending]
     plan = rotation.decide(clients, _served(nodes, listeners), renewals, cas.names, absent)
     renewed = pending if plan.phase == "certificates" else []

@@ -29,7 +29,7 @@
       changed_when: false
       check_mode: false
 
-    - name: Fail if another process uses port 80
+    - name: Check that no other process uses port 80
       ansible.builtin.assert:
         that: __node_certificate_port.stdout_lines | reject('search', 'secrets-certificate-http') | length == 0
         fail_msg: >-
@@ -51,7 +51,7 @@
       loop: ["{{ node_certificate_file }}", "{{ node_certificate_key_file }}"]
       register: __node_certificate_own
 
-    - name: Fail if the certificate or the key is missing
+    - name: Check that the certificate and the key exist
       ansible.builtin.assert:
         that: __node_certificate_missing | length == 0
         fail_msg: >-

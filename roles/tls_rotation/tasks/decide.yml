@@ -38,10 +38,6 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   register: tls_rotation_listeners
 
-- name: Remember which nodes need a new certificate
-  ansible.builtin.set_fact:
-    tls_rotation_pending: "{{ __vault_server_decided.certificate_pending }}"
-
 - name: Decide on the next step, and refuse it if clients could not connect afterwards
   egi.secrets.plan_tls_rotation:
     listeners: "{{ tls_rotation_listeners.listeners }}"

@@ -2,18 +2,24 @@
 - name: Read the state of the node
   ansible.builtin.import_tasks: read-state.yml
 
-- name: Look for a quorum recovery on the members that --limit excludes
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: read-excluded-members
-  when:
-    - ansible_limit is defined
-    - vault_cluster_excluded_records is not defined  # site.yml runs this file twice
-    - not vault_server_members_changing | egi.secrets.boolean
+- name: Compare the members with the inventory, unless they are being changed
+  when: not vault_server_members_changing | egi.secrets.boolean
+  block:
+    - name: Wait until autopilot no longer lists removed members
+      ansible.builtin.import_tasks: wait-for-members.yml
+      when: __vault_server_raft_members.values() | select | length > 0
 
-- name: Check that no node has data from before a quorum recovery
-  ansible.builtin.import_tasks: refuse-old-members.yml
+    - name: Look for a quorum recovery on the members that --limit excludes
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: read-excluded-members
+      run_once: true
+      when: ansible_limit is defined and vault_cluster_excluded_records is not defined  # site.yml runs this file twice
 
-- name: Check that all live members are in the inventory
-  ansible.builtin.include_tasks: refuse-unlisted-members.yml
-  when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing | egi.secrets.boolean
+    # Hosts that were declared lost can come back with their disks: see plugins/module_utils/node/recoveries.py.
+    - name: Check that the inventory has all live members, and none from before a quorum recovery
+      egi.secrets.validate:
+        what: [recovery.old_members, cluster.listed_members]
+        note: Nothing was changed.
+      run_once: true
+      any_errors_fatal: true

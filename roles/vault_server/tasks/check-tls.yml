@@ -10,7 +10,7 @@
     quiet: true
   any_errors_fatal: true
 
-- name: Check the TLS files
+- name: Read the certificate, the key and the CAs
   egi.secrets.tls_files:
     certificate_file: "{{ '' if __vault_server_owns_pair else vault_server_tls_certificate_file }}"
     key_file: "{{ vault_server_tls_key_file }}"
@@ -30,12 +30,7 @@
   any_errors_fatal: true
   no_log: "{{ hide_secrets }}"
 
-- name: Fail if the TLS files are unusable
-  ansible.builtin.assert:
-    that: __vault_server_problems | length == 0
-    fail_msg: "{{ __vault_server_problems | unique | join(' ') }}"
-    quiet: true
-  vars:
-    __vault_server_problems: >-  # some playbooks run this role on a part of their hosts
-      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_server_tls_checked.problems', default=[]) | flatten }}
+- name: Check that the TLS files of all nodes are usable
+  egi.secrets.validate:
+    what: [cluster.tls_files]
   run_once: true

@@ -1,9 +1,4 @@
-# Needs __vault_server_settings, from check-settings.yml.
-# Clients must trust a new CA before a server uses it.
-- name: Fail if the CA would be replaced without a rotation
-  egi.secrets.validate:
-    what: [server.ca]
-  when: __vault_server_decided.write_tls
+# Needs __vault_server_settings, the result of the check server.settings.
 
 # The server needs all these files at its next start. If one is not valid, none is replaced.
 - name: Write configuration, units and firewall
@@ -54,6 +49,7 @@
         content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
   register: __vault_server_files
 
+# A deployment runs on all nodes at once. rotate_tls installs a new certificate on one node at a time, and can roll it back.
 - name: Write the TLS files, except a certificate that rotate_tls must install
-  ansible.builtin.include_tasks: update-tls.yml
-  when: __vault_server_decided.write_tls or __vault_server_decided.defer_certificate
+  ansible.builtin.include_tasks: write-tls.yml
+  when: __vault_server_decided.write_tls

@@ -1,7 +1,4 @@
 # Needs vault_server_release, from preflight.yml.
-- name: Check that the running binary is the release
-  ansible.builtin.import_tasks: check-build.yml
-
 - name: Install nftables, logrotate and a time service
   egi.secrets.packages:
     names: [nftables, logrotate, time-daemon]

@@ -2,21 +2,21 @@
 - name: Check the inventory, the host and the release
   ansible.builtin.import_tasks: preflight.yml
 
-# A server reads its certificate at each start, and the rollback of a restart does not restore it.
-- name: Refuse to restart with an untested certificate
-  ansible.builtin.assert:
-    that: vault_server_state.reload_pending | length == 0 or not __vault_server_decided.defer_certificate
-    fail_msg: >-
-      The certificate on the disk of {{ inventory_hostname }} is not the one that it serves, and was not tested. Run
-      egi.secrets.operate.rotate_tls first. No server was restarted.
-    quiet: true
+- name: Wait until autopilot no longer lists removed members
+  ansible.builtin.import_tasks: wait-for-members.yml
+  when: __vault_server_raft_members.unlisted | length > 0
 
-- name: Check that all live members are in the inventory
-  ansible.builtin.include_tasks: refuse-unlisted-members.yml
-  when: __vault_server_unlisted_members | length > 0
+- name: Check that the inventory has all live members
+  egi.secrets.validate:
+    what: [cluster.listed_members]
+    note: Nothing was changed.
+  run_once: true
 
-- name: Check the ports, and the changes of settings
-  ansible.builtin.import_tasks: check-settings.yml
+- name: Check the ports, the settings, the release and the certificate
+  egi.secrets.validate:
+    what: [server.settings, server.build, server.ca, server.certificate, server.tested_certificate]
+  register: __vault_server_settings
+  any_errors_fatal: true
 
 - name: Test a release that no member runs yet
   ansible.builtin.include_role:
@@ -34,16 +34,12 @@
     argv: ["{{ __vault_server_binary }}", version]
   register: __vault_server_binary_version
   changed_when: false
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not __vault_server_decided.runs_binary
 
-- name: Fail if the binary's version differs from vault_version
-  ansible.builtin.assert:
-    that: ('v' ~ vault_version) in (__vault_server_binary_version.stdout | replace(',', ' ') | split)
-    fail_msg: >-
-      {{ __vault_server_binary }} on {{ inventory_hostname }} reports the version '{{ __vault_server_binary_version.stdout }}', but
-      vault_version is '{{ vault_version }}'. Correct vault_version, or the release that vault_server_source selects.
-    quiet: true
-  when: not ansible_check_mode
+- name: Check that the installed binaries have the version of the inventory
+  egi.secrets.validate:
+    what: [cluster.installed_binaries]
+  run_once: true
 
 - name: Write the configuration, units and TLS files
   ansible.builtin.import_tasks: configure.yml

@@ -1,5 +1,5 @@
 # Hosts that were declared lost can come back with their disks. The reasons are in plugins/module_utils/node/recoveries.py.
-- name: Fail if a node has data from before a quorum recovery
+- name: Check that no node has data from before a quorum recovery
   egi.secrets.validate:
     what: [recovery.old_members]
     note: Nothing was changed.

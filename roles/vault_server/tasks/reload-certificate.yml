@@ -14,7 +14,7 @@
   failed_when: false  # the last task fails, with the server's log
   when: not ansible_check_mode
 
-- name: Fail if the server did not load the certificate
+- name: Explain why the server has not loaded the certificate
   when: not ansible_check_mode and __vault_server_reloaded.state.reload_pending | length > 0
   block:
     - name: Read the server's log

@@ -63,7 +63,7 @@
       register: __vault_server_restored
       failed_when: false  # the next task fails, with the server's log
 
-    - name: Fail if there is no backup of the certificate
+    - name: Check that the previous certificate was restored
       ansible.builtin.assert:
         that: __vault_server_restored.msg is not defined
         fail_msg: >-

@@ -10,7 +10,7 @@
     path: "{{ __vault_server_previous_release }}"
   register: __vault_server_previous
 
-- name: Fail if there is no backup of the previous release
+- name: Check that there is a backup of the previous release
   ansible.builtin.assert:
     that: __vault_server_previous.stat.exists
     fail_msg: >-

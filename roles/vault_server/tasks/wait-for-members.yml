@@ -8,4 +8,4 @@
   until: __vault_server_doubtful_members | length == 0
   retries: 14
   delay: 5
-  failed_when: false  # the next task of the caller fails, with the reason
+  failed_when: false  # a later check of the caller fails, with the reason

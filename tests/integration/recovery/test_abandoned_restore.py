@@ -274,7 +274,8 @@ def test_an_old_site_that_returns_records_the_reset_and_prints_its_keys(tmp_path
 
 def test_only_a_node_that_joins_with_an_empty_disk_loses_the_record_of_the_restore(tmp_path):
     """Otherwise a repaired node would seem to have abandoned the restore whose data the others have."""
-    tasks = yaml.safe_load((ROOT / "roles/vault_server/tasks/ensure-running.yml").read_text())
+    tasks = yaml.safe_load((ROOT / "roles/vault_server/tasks/activate.yml").read_text())
+    tasks = [task for group in tasks for task in group.get("block", [])]
     step = [task for task in tasks if task["name"].startswith("Remove the record of a restore")]
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": step}]))
     nodes = {"joins": (False, True), "between-the-steps": (False, False), "has-old-data": (True, True)}

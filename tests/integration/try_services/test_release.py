@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.faulty_releases import OVERRIDE
@@ -206,14 +207,17 @@ def start_new_host(example: Example, members_run: str | None, **variables: objec
     new = {"has_raft_data": False, "versions": {"running": None, "current": None}}
     member = {"has_raft_data": True, "versions": {"running": members_run, "current": members_run}} if members_run else new
     rest = {"server": None, "restart_pending": [], "filesystems": {}}
-    state = "{{ (new if inventory_hostname == groups['vault'][0] else member) | combine(rest) }}"
+    own = "(new if inventory_hostname == groups['vault'][0] else member)"
+    state, is_new = f"{{{{ {own} | combine(rest) }}}}", f"{{{{ not {own}.has_raft_data }}}}"
+    facts = {"vault_server_state": state, "__vault_server_decided": {"new_host": is_new}}
+    main = yaml.safe_load((ROOT / "roles/vault_server/tasks/main.yml").read_text())
+    (release_test,) = (task for task in main if task["name"].startswith("Test a release"))
+    release_test["ansible.builtin.include_role"]["name"] = "egi.secrets.vault_config"
     tasks = [
-        {"ansible.builtin.set_fact": {"vault_server_state": state}, "vars": {"new": new, "member": member, "rest": rest}},
+        {"ansible.builtin.set_fact": facts, "vars": {"new": new, "member": member, "rest": rest}},
         {"ansible.builtin.import_role": {"name": "egi.secrets.vault_server", "tasks_from": "download-release"}},
-        {
-            "ansible.builtin.include_role": {"name": "egi.secrets.vault_server", "tasks_from": "check-release"},
-            "when": "not vault_server_state.has_raft_data",
-        },
+        {"egi.secrets.validate": {"what": ["server.new_host"]}, "any_errors_fatal": True},
+        release_test,
     ]
     (example.folder / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
     command = ["ansible-playbook", "-i", "inventory", "play.yml", "-e", json.dumps(variables)]

@@ -47,3 +47,34 @@ def check_voters(task: Operation) -> Findings:
         return Findings([unknown_leader_message(unknown)])
     unsealed = [name for name, role in roles.items() if role in ("active", "standby")]
     return Findings(members.member_problems(found, sorted(host["vault_node_id"] for host in hosts), unsealed))
+
+
+def check_listed_members(task: Operation) -> Findings:
+    """Check that the firewalls would block no running member. Needs the variables of the role vault_server."""
+    if not (unlisted := task.variable("__vault_server_raft_members")["unlisted"]):
+        return Findings()
+    problem = (
+        f"Live members of Raft that are not in the group vault: {', '.join(unlisted)}. The firewalls of the other nodes "
+        "would block them. If another operator has replaced a site, get the current inventory (git pull). Otherwise add "
+        "them to the inventory again, or remove them from Raft with egi.secrets.operate.replace_site."
+    )
+    return Findings([problem])
+
+
+def check_tls_files(task: Operation) -> Findings:
+    """Return the problems that the action tls_files has found. Some playbooks run it on only a part of their hosts."""
+    results = [host.get("vault_server_tls_checked", {}) for host in task.hosts(task.variable("ansible_play_hosts"))]
+    return Findings([problem for result in results for problem in result.get("problems", [])])
+
+
+def check_installed_binaries(task: Operation) -> Findings:
+    """Check that each binary that was asked for its version has reported vault_version."""
+    problems = []
+    for host in task.hosts(task.variable("ansible_play_hosts")):
+        result, wanted = host.get("__vault_server_binary_version", {}), task.variable("vault_version")
+        if "stdout" in result and f"v{wanted}" not in result["stdout"].replace(",", " ").split():
+            problems.append(
+                f"{result['cmd'][0]} on {host['inventory_hostname']} reports the version '{result['stdout']}', but "
+                f"vault_version is '{wanted}'. Correct vault_version, or the release that vault_server_source selects."
+            )
+    return Findings(problems)

@@ -69,20 +69,18 @@ __vault_server_other_members: "{{ groups['vault'] | reject('eq', inventory_hostn
 __vault_server_peer_addresses: >-
   {{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten + vault_server_leaving_addresses
      + __vault_server_settings.kept_addresses | default([]) }}
-# Members of Raft whose disk is empty: see tasks/refuse-empty-disk.yml.
-__vault_server_empty_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).without_data }}"
+# Members of Raft that are not in the inventory (`unlisted`), and those whose disk is empty (`without_data`).
+__vault_server_raft_members: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members }}"
 # Anybody can initialise a server without data until an active node answers it. So the role vault_cluster starts it, after the unseal.
 __vault_server_joins_later: >-
   {{ vault_server_state.has_raft_data is false and not vault_server_members_changing | egi.secrets.boolean
      and (__vault_server_follows_restore | default(false)
           or groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_state', default={})
              | egi.secrets.cluster_is_sealed) }}
-# Members of Raft that are not in the inventory.
-__vault_server_unlisted_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).unlisted }}"
 # Members in this node's autopilot gauges that may have been removed: see tasks/wait-for-members.yml.
 __vault_server_doubtful_members: >-
   {{ __vault_server_answer.state.server | default(none) | egi.secrets.doubtful_members(
-       members=groups['vault'] | map('extract', hostvars, 'vault_node_id'), empty=__vault_server_empty_members) }}
+       members=groups['vault'] | map('extract', hostvars, 'vault_node_id'), empty=__vault_server_raft_members.without_data) }}
 
 # The message for a server that cannot use its data, or crashes.
 __vault_server_damage: >-
@@ -171,7 +169,7 @@ __vault_server_state_options:
   tls_files: "{{ ['ca.crt', 'server.crt', 'server.key'] | map('regex_replace', '^', __vault_server_tls_dir ~ '/') | list }}"
   raft_log: "{{ vault_server_data_dir }}/raft/raft.db"
   recovery_record: "{{ __vault_server_recovery_record }}"
-# Only install.yml and check-build.yml need the checksum of the binary, which reads 180 MB.
+# Only install.yml and the check server.build need the checksum of the binary, which reads 180 MB.
 __vault_server_read_options: "{{ __vault_server_state_options | combine({'checksum': __vault_server_with_checksum | default(true)}) }}"
 # Options of the module member_state, for the status and the node's own check.
 __vault_server_member_options:
