@@ -1,11 +1,11 @@
 """Filters for the roles backup and recovery. Keep imports light: every task that uses a filter loads this file."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
-from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import backup_verdict, lost_hosts
+from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import backup_verdict
 lazy from ansible_collections.egi.secrets.plugins.plugin_utils.keys import backup_recipients
 
 DOCUMENTATION = """
@@ -34,11 +34,6 @@ def recipient_warnings(read: Result, node: str, operators: Iterable[Mapping[str,
     return backup_recipients.warnings(node, read, key_files)
 
 
-def sort_lost_hosts(hosts: Iterable[HostVars], answers: Sequence[Result] = ()) -> lost_hosts.LostHosts:
-    """Sort the lost hosts of a quorum recovery by what is known about their data."""
-    return lost_hosts.verdict(results_of(hosts, "__recovery_raft_log"), answers)
-
-
 class FilterModule:
     """Filters for backups and recovery."""
 
@@ -49,6 +44,5 @@ class FilterModule:
             "backup_attempt": backup_verdict.backup_attempt,
             "backup_sender": backup_sender,
             "judge_backup": judge_backup,
-            "sort_lost_hosts": sort_lost_hosts,
             "recipient_warnings": recipient_warnings,
         }

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases, newest_release, rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import newest_release, rolling
 
 DOCUMENTATION = """
 name: releases
@@ -21,5 +21,4 @@ class FilterModule:
             "newer_release_pattern": newest_release.newer_release_pattern,
             "release_list_url": newest_release.release_list_url,
             "releases_in_use": rolling.releases_in_use,
-            "usable_release": faulty_releases.usable_release,
         }

@@ -19,7 +19,7 @@ def verdict(searches: Mapping[str, Result | None], answers: Sequence[Result] = (
     """Sort the lost hosts by what is known about their data.
 
     Args:
-        searches: each lost host → the result of quorum-search.yml, or None if that has not run there.
+        searches: each lost host → the result of the search for its Raft log, or None if that has not run there.
         answers: results of the requests for the seal status, each with the host as its `item`.
     """
     states = {host: _state(search or {}) for host, search in searches.items()}

@@ -1,14 +1,4 @@
-# Changes nothing. Needs the results of quorum-search.yml.
-- name: Check that each reachable lost host was searched for data
-  ansible.builtin.assert:
-    that: unknown | length == 0
-    fail_msg: >-
-      {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host is
-      reachable by SSH, make sudo work there, or switch it off. Nothing was changed.
-    quiet: true
-  run_once: true
-  vars:
-    unknown: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts).not_examined }}"
+# Changes nothing. Needs __recovery_raft_log of the lost hosts.
 
 # Test from this host and from the controller, because a network failure may affect one of them.
 - name: Check whether the lost servers respond
@@ -35,15 +25,10 @@
   become: false
 
 - name: Check that the lost hosts have no data
-  ansible.builtin.assert:
-    that: alive | length == 0
-    fail_msg: >-
-      {{ alive | join(', ') }} can be reached and has the data of a member. A majority may still exist, and it has all writes. Start the
-      servers, put the hosts back into the group vault, and run egi.secrets.operate.unseal. If a host cannot be repaired, switch it
-      off, and run this again. Nothing was changed.
-    quiet: true
-  vars:
-    alive: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts(__recovery_answers.results + __recovery_answers_here.results)).alive }}"
+  egi.secrets.validate:
+    what: [quorum.lost_hosts]
+    note: Nothing was changed.
+  register: __recovery_lost_hosts
 
 - name: Require that the lost hosts are wiped or isolated, if auto-unseal is installed
   ansible.builtin.include_role:
@@ -51,4 +36,4 @@
     tasks_from: require-fenced
   vars:
     auto_unseal_lost: "{{ __recovery_lost }}"
-    auto_unseal_unfenced: "{{ (__recovery_lost_vars | egi.secrets.sort_lost_hosts).down | reject('in', __recovery_fenced) }}"
+    auto_unseal_unfenced: "{{ __recovery_lost_hosts.down | reject('in', __recovery_fenced) }}"

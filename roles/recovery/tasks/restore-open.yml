@@ -6,20 +6,9 @@
   run_once: true
   register: __recovery_opened
 
-- name: Check that no host has a newer backup
+- name: Check that no host has a newer backup, and that the inventory's release can read the data
   egi.secrets.validate:
-    what: [recovery.selected_backup]
-  run_once: true
-
-- name: Check that the inventory's release can read the data
-  ansible.builtin.assert:
-    that: vault_version is version(__recovery_oldest_reader, '>=')
-    fail_msg: >-
-      The backup is of version {{ __recovery_opened.version }}, and vault_version is {{ vault_version }}, which is older.
-      Set vault_version to {{ __recovery_oldest_reader }} or newer, and run this again. Nothing was changed.
-    quiet: true
-  vars:
-    __recovery_oldest_reader: "{{ __recovery_opened.version | egi.secrets.usable_release(vault_product) }}"
+    what: [recovery.selected_backup, recovery.release]
   run_once: true
 
 - name: Print the age of the data

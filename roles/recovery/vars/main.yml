@@ -3,9 +3,6 @@ __recovery_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __recovery_config_dir: "{{ __recovery_profile.paths.config_dir }}"
 __recovery_data_dir: "{{ vault_server_data_dir | default(__recovery_profile.paths.data_dir) }}"
 
-# A recovery of the quorum. The playbook sets __recovery_lost.
-__recovery_lost_vars: "{{ __recovery_lost | map('extract', hostvars) }}"
-
 # A restore. plugins/module_utils/node/restore_marker.py explains the marker and the record.
 __recovery_first_node: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.first_candidate }}"
 __recovery_unfinished: "{{ hostvars[__recovery_first_node].vault_server_state.restore }}"

@@ -4,13 +4,14 @@ from pathlib import Path
 from secrets import token_hex
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
-from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.node import members, version
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import recovery_guard
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import connect_to
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import faulty_releases
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import restore_plan, survivors
 
@@ -65,6 +66,20 @@ def check_selected_backup(task: Operation) -> Findings:
     reports, unreadable = backup_reports(task.variables["hostvars"].values()), _unreadable_hosts(task, taken)
     compared = survivors.check_selected_backup(taken, reports, unreadable, accepted=in_use or _accepts_data_loss(task))
     return Findings(warnings=list(filter(None, [survivors.unread_warning(_absent_hosts(task)), compared])))
+
+
+def check_release(task: Operation) -> Findings:
+    """Check that the inventory's release can read the data of the backup."""
+    written, release = task.variable("__recovery_opened")["version"], task.variable("vault_version")
+    oldest = faulty_releases.usable_release(written, task.variable("vault_product"))
+    if version.numbers(release) >= version.numbers(oldest):
+        return Findings()
+    return Findings(
+        [
+            f"The backup is of version {written}, and vault_version is {release}, which is older. "
+            f"Set vault_version to {oldest} or newer, and run this again. Nothing was changed."
+        ]
+    )
 
 
 def _accepts_data_loss(task: Operation) -> bool:
