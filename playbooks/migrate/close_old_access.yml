@@ -53,11 +53,6 @@
             name: migration
             tasks_from: stop-watching
 
-        - name: Report which legacy access was disabled
-          egi.secrets.show:
-            msg: "{{ [migration_closing.message] }}"
-          run_once: true
-
       always:
         - name: Release the lock
           ansible.builtin.import_role:
@@ -66,5 +61,6 @@
 
     - name: End the run
       egi.secrets.end_run:
+        result: "{{ migration_closing.message }}"
         then: When a node is back, run this playbook again, so that it stops recording old logins.
       run_once: true

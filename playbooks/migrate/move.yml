@@ -27,7 +27,7 @@
         note: The migration needs every new host.
       run_once: true
 
-    - name: Fail if --limit excludes a new host
+    - name: Check that --limit excludes no new host
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: require-all-members
@@ -40,7 +40,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Fail if the operators' IP addresses are not set
+    - name: Require the operators' IP addresses
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-addresses
@@ -210,6 +210,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
+        last: true
         msg:
           - The service was migrated. It has no backups and no failover yet.
           - Next, unset VAULT_TOKEN, set OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN, and run egi.secrets.site.

@@ -32,7 +32,7 @@
         quiet: true
       run_once: true
 
-    - name: Fail if the nodes are set to use ACME
+    - name: Check that the nodes use certificate files
       ansible.builtin.assert:
         that: vault_server_tls_source | default('files') != 'acme' and not node_certificate_http | default(false) | egi.secrets.boolean
         fail_msg: >-
@@ -40,7 +40,7 @@
           certificate files, and change to ACME afterwards (docs/acme.md). Nothing was changed.
         quiet: true
 
-    - name: Fail if the operators' IP addresses are not set
+    - name: Require the operators' IP addresses
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-addresses
@@ -55,7 +55,7 @@
         note: The migration needs every new host.
       run_once: true
 
-    - name: Fail if --limit excludes a new host
+    - name: Check that --limit excludes no new host
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: require-all-members
@@ -66,7 +66,7 @@
         name: migration
         tasks_from: read-state
 
-    - name: Fail if the new hosts already have data of a service
+    - name: Check that the new hosts have no data of a service
       ansible.builtin.import_role:
         name: migration
         tasks_from: refuse-data

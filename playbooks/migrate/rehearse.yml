@@ -140,6 +140,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
+        last: true
         msg:
           - The rehearsal has passed. The copy was deleted, and the old unseal keys were discarded.
           - Before the next rehearsal or the cutover, run egi.secrets.migrate.prepare again.

@@ -129,6 +129,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
+        last: true
         msg:
           - Users can reach the old service again. Give its cron script the new host secrets, so that DNS failover works again.
           - Other operators must move their unseal bundle aside, if they have one. To migrate again, run egi.secrets.migrate.prepare.
@@ -136,6 +137,7 @@
 
     - name: Report the skipped hosts
       egi.secrets.show:
+        last: true
         msg:
           - "NOT RETIRED: {{ __migration_new_skipped | join(', ') }}. Keep such a host off, because it still has its data and its jobs."
           - To retire it, start it, and run this playbook again immediately. Do not unseal it. Do this before you migrate again.

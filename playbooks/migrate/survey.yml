@@ -27,7 +27,7 @@
         __migration_from_snapshot: "{{ from_snapshot | default(false) | egi.secrets.boolean }}"
       become: "{{ __migration_from_snapshot }}"  # with a token, no host is contacted over SSH
 
-    - name: Fail if something blocks the migration
+    - name: Check that nothing blocks the migration
       ansible.builtin.fail:
         msg: "{{ migration_survey.blockers | join('\n') }}"
       run_once: true

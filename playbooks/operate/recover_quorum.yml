@@ -21,10 +21,22 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Search the lost hosts
-      ansible.builtin.import_role:
-        name: recovery
-        tasks_from: quorum-search
+    - name: Search the host
+      vars:
+        member: "{{ hostvars[groups['vault'] | first] }}"  # the lost hosts are in another group, without its variables
+        product_data_dir: "{{ (member.vault_product | egi.secrets.product_profile).paths.data_dir }}"
+        data_dir: "{{ vault_server_data_dir | default(member.vault_server_data_dir | default(product_data_dir)) }}"
+      block:
+        - name: Look for the Raft log
+          ansible.builtin.stat:
+            path: "{{ data_dir }}/raft/raft.db"
+            get_checksum: false
+          register: __recovery_raft_log
+          ignore_unreachable: true
+          timeout: 300  # a host with a dead disk can accept SSH, and then hang
+      rescue:
+        - name: Continue to the check that names this host
+          ansible.builtin.meta: noop
 
 - name: List the backups on the remaining hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
@@ -80,12 +92,7 @@
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Stop the servers, and copy their data
-      ansible.builtin.import_role:
-        name: recovery
-        tasks_from: quorum-copy
-
-    - name: Make the survivors the only members, and start them
+    - name: Stop the servers, copy their data, and start them as the only members
       ansible.builtin.import_role:
         name: recovery
         tasks_from: quorum-members
@@ -109,7 +116,21 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Submit your shares, and print the next steps
-      ansible.builtin.import_role:
-        name: recovery
-        tasks_from: quorum-unseal
+    - name: Submit shares to sealed nodes
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: unseal
+      when: not ansible_check_mode
+
+    - name: Print the next steps
+      egi.secrets.show:
+        last: true
+        msg: >-
+          {{ 'The checks have passed. Nothing was changed.' if ansible_check_mode else
+             'The members are now: ' ~ groups['vault'] | join(', ') ~ '. Unseal them, commit the inventory, and keep the lost hosts off.
+             The generic names may still point to a lost site, so change their candidates and host secrets, and run egi.secrets.site:
+             see docs/runbooks/recover-quorum.md.' }}
+          {{ 'Together, the disks of the lost hosts have a threshold of valid shares. Unless they are wiped, run egi.secrets.operate.rekey
+             and egi.secrets.operate.rotate_encryption_key at once.' if auto_unseal_installed.stat.exists and not ansible_check_mode
+             else '' }}
+      run_once: true

@@ -82,7 +82,7 @@
       run_once: true
       register: vault_config_applied_inventory
 
-    - name: Fail if a host has a server that this collection did not install
+    - name: Check that no host has a server from another installation
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: check-host
@@ -111,10 +111,28 @@
             tasks_from: prepare
 
         - name: Take a snapshot before a member is removed
-          ansible.builtin.include_role:
-            name: membership
-            tasks_from: snapshot
           when: membership_plan.removals | length > 0
+          block:
+            - name: Download the release, which tests the snapshot
+              ansible.builtin.include_role:
+                name: vault_server
+                tasks_from: download-release
+
+            - name: Use the newest copy of the unseal bundle for the test
+              ansible.builtin.include_role:
+                name: vault_cluster
+                tasks_from: compare-bundles
+              vars:
+                vault_cluster_hosts: "{{ __membership_staying }}"
+              when: inventory_hostname in __membership_staying
+
+            - name: Take a snapshot and test it
+              ansible.builtin.include_role:
+                name: vault_cluster
+                tasks_from: snapshot
+              vars:
+                vault_cluster_proof_binary: "{{ vault_server_release.path }}"
+                vault_cluster_snapshot_label: before-removal
 
         - name: Add and remove members one at a time
           ansible.builtin.include_role:
@@ -135,7 +153,8 @@
           when: endpoint_failover_names | default([]) | length > 0
 
         - name: Print the result and the next step
-          ansible.builtin.debug:
+          egi.secrets.show:
+            last: true
             msg: >-
               The members of Raft are {{ membership_plan.peers | sort | join(', ') }}. All are healthy voters that have caught up.
               {{ 'Not a member yet: ' ~ missing | join(', ') ~ '. Make the host reachable by SSH, then run

@@ -45,6 +45,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
+        last: true
         msg: >-
           Users can work again. Notify them that host secrets created after the dump no longer work. Then run
           egi.secrets.operate.show_status.

@@ -40,7 +40,7 @@ def test_a_log_file_shows_a_conditional_task_only_if_it_ran_and_is_not_a_report(
 )
 def test_a_restore_advises_to_unseal_only_if_a_node_may_be_sealed(unseal, advised):
     tasks = DataLoader().load_from_file(str(ROOT / "roles/recovery/tasks/restore-end.yml"), trusted_as_template=True)
-    (task,) = (task for task in tasks if "ansible.builtin.debug" in task)
+    (task,) = (task for task in tasks if task["name"] == "Print the next steps")
     variables = {
         **task["vars"],
         "groups": {"vault": ["one", "two"]},
@@ -51,7 +51,7 @@ def test_a_restore_advises_to_unseal_only_if_a_node_may_be_sealed(unseal, advise
         "vault_cluster_unseal": unseal,
     }
 
-    message = Templar(DataLoader(), variables=variables).template(task["ansible.builtin.debug"]["msg"])
+    message = Templar(DataLoader(), variables=variables).template(task["egi.secrets.show"]["msg"])
 
     assert ("egi.secrets.operate.unseal" in message) is advised
     assert "run egi.secrets.site" in message

@@ -84,7 +84,8 @@
     __membership_sealed: "{{ (groups['vault'] | egi.secrets.cluster_view(hostvars, ansible_play_hosts, unseal=membership_unseal)).sealed }}"
   block:
     - name: Print which operators must run the playbook next
-      ansible.builtin.debug:
+      egi.secrets.show:
+        last: true
         msg: >-
           NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('egi.secrets.operate.unseal', __membership_playbook) }}
           Use the same options. Their run unseals {{ __membership_sealed | join(' and ') }} and continues.

@@ -14,7 +14,7 @@
     tasks_from: preflight
   when: not vault_server_state.has_raft_data
 
-- name: Refuse to delete the backups of a host that still stores them
+- name: Check that the backups to delete are on hosts that leave
   ansible.builtin.assert:
     that: __membership_receivers | length == 0
     fail_msg: >-
@@ -29,7 +29,7 @@
   when: membership_wipe_backups | egi.secrets.boolean
 
 # A host that joins gets the data of the active node, which an older release may not be able to read.
-- name: Fail if the inventory's version is older than the members' version, or is faulty
+- name: Check that a new host can join with the inventory's release
   egi.secrets.validate:
     what: [cluster.join]
     note: Nothing was changed.

@@ -6,7 +6,7 @@
     __membership_removed: true
 
 - name: Report a host that cannot be reached
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: >-
       {{ membership_former }} cannot be reached by SSH, so its server was not stopped, and nothing was deleted there. It is not a member
       of Raft any more, and the members' firewalls block it. When it is back, run {{ __membership_playbook }} again with the same
@@ -15,7 +15,7 @@
   when: __membership_ping is unreachable
 
 - name: Report a host whose address belongs to another node
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: >-
       The address of {{ membership_former }} leads to {{ __vault_server_others.another_node }}, so nothing was stopped or deleted there.
       {{ membership_former }} is not a member of Raft any more. If its machine still exists, set its ansible_host, and run

@@ -9,7 +9,7 @@
   failed_when: false  # the next task says what to do
   check_mode: false
 
-- name: Fail if the host does not have the old server
+- name: Check that the host has the old server
   ansible.builtin.assert:
     that: __migration_old_server.rc == 0
     fail_msg: >-

@@ -15,7 +15,7 @@
   ignore_unreachable: true
   register: __migration_pinged
 
-- name: Fail if an old host is unreachable
+- name: Require SSH to the old hosts
   ansible.builtin.assert:
     that: __migration_unreached | length == 0
     fail_msg: >-

@@ -11,7 +11,7 @@
   failed_when: __migration_found.stdout is not defined  # the exit code is also 1 if nothing is found
   check_mode: false
 
-- name: Fail if the search for old scripts was incomplete
+- name: Check that the search for old scripts was complete
   ansible.builtin.assert:
     that: __migration_found.stderr | length == 0
     fail_msg: >-
@@ -27,7 +27,7 @@
   register: __migration_scripts
   no_log: "{{ hide_secrets }}"
 
-- name: Fail if an old script contains a host secret of the inventory
+- name: Check that no old script contains a host secret of the inventory
   ansible.builtin.assert:
     that: __migration_old_scripts | length == 0
     fail_msg: >-

@@ -1,7 +1,29 @@
 # migration_side: old or new. migration_closed: whether user access to that side is blocked.
 - name: Check that each old host has its own firewall file
-  ansible.builtin.import_tasks: check-old-fences.yml
   when: migration_side == 'old' and migration_closed
+  block:
+    # migrate.move has written each host's name into its firewall file. If two names lead to one machine, one of them is missing.
+    - name: Read the firewall files of the old hosts
+      ansible.builtin.slurp:
+        src: /etc/secrets-migration-fence.nft
+        armor: false
+      delegate_to: "{{ item }}"
+      loop: "{{ __migration_old_up }}"
+      run_once: true
+      register: __migration_fences
+
+    - name: Check that each SSH connection reaches its own host
+      ansible.builtin.assert:
+        that: __migration_reached == [item.item]
+        fail_msg: >-
+          The SSH connection to {{ item.item }} has reached {{ __migration_reached | first | default('another host') }}. Correct its
+          ansible_host, its DNS record or your ~/.ssh/config. No old host was closed.
+        quiet: true
+      loop: "{{ __migration_fences.results }}"
+      loop_control: { label: "{{ item.item }}" }
+      run_once: true
+      vars:
+        __migration_reached: "{{ item.content | regex_findall('(?m)^# Host: (.+)$') }}"
 
 - name: Block or allow user access to the service
   ansible.builtin.systemd_service:
@@ -25,7 +47,7 @@
       changed_when: false
       failed_when: false  # the next task says what to do
 
-    - name: Fail if the node's firewall does not block users
+    - name: Check that the node's firewall blocks users
       ansible.builtin.assert:
         that: __migration_loaded.rc == 0
         success_msg: "{{ inventory_hostname }} is closed to users."

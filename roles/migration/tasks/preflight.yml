@@ -1,5 +1,5 @@
 # For the rehearsal and the cutover. Changes nothing.
-- name: Fail if the new hosts are not prepared for the migration
+- name: Check that the new hosts are prepared for the migration
   ansible.builtin.assert:
     that: migration_record.state == 'copy'
     fail_msg: "{{ __migration_state_advice[migration_record.state] | default('') }} Nothing was changed."

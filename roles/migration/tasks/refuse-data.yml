@@ -4,7 +4,7 @@
     get_checksum: false
   register: __migration_raft
 
-- name: Fail if the new hosts already have data of a service
+- name: Check that the new hosts have no data of a service
   ansible.builtin.assert:
     that: migration_record.state in ['none', 'copy'] and (__migration_has_state or not __migration_raft.stat.exists)
     fail_msg: >-

@@ -1,4 +1,4 @@
-- name: Fail if the old hosts are not in their own group, or if --limit is used
+- name: Check the group of the old hosts, and that --limit is not used
   ansible.builtin.assert:
     that:
       - __migration_old | length > 0

@@ -10,7 +10,7 @@
       loop: "{{ __migration_old_up }}"
       register: __migration_old_fences
 
-    - name: Fail if no rehearsal has passed
+    - name: Check that an interrupted cutover has closed them
       ansible.builtin.assert:
         that: "'active' in __migration_old_fences.results | map(attribute='status.ActiveState', default='')"
         fail_msg: >-

@@ -50,6 +50,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
+        last: true
         msg:
           - "The new hosts are ready. Within a day, {{ __migration_keys.threshold }} holders of old keys must run this on their computers:"
           - "  ssh -t {{ vault_node_fqdn }} sudo secrets-migration key"

@@ -16,7 +16,7 @@
   when: __recovery_unfinished is not none
 
 - name: Report where that data is
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: The earlier data of {{ inventory_hostname }} is now in {{ __recovery_moved.stdout }}. Delete it when the service works again.
   when: __recovery_moved.stdout | default('') | length > 0
 

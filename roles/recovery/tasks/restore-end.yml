@@ -20,7 +20,8 @@
       when: not __recovery_was_unsealed
 
 - name: Print the next steps
-  ansible.builtin.debug:
+  egi.secrets.show:
+    last: true
     msg: >-
       The data is restored.
       {{ 'The generic names point at ' ~ __recovery_first_node ~ ', so users can work ' ~ available if pointed else
@@ -40,6 +41,7 @@
 
 - name: Report which revocations the restore has undone
   egi.secrets.show:
+    last: true
     msg:
       - >-
         WARNING: the service is back at {{ __recovery_opened.taken }} UTC. As soon as one node is unsealed, first repeat all later blocks

@@ -12,7 +12,7 @@
   run_once: true
 
 - name: Print the age of the data
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: >-
       The backup was taken on {{ __recovery_opened.taken }} UTC by {{ __recovery_opened.sender }}. Changes after that are lost.
       All tokens and lockers are revoked, so users must log in again and create new lockers.

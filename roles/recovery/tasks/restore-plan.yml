@@ -33,7 +33,8 @@
   register: __recovery_plan
 
 - name: Report the checks
-  ansible.builtin.debug:
+  egi.secrets.show:
+    last: true
     msg: The hosts are ready for a restore. The backup was not opened, and nothing was changed.
   run_once: true
   when: ansible_check_mode

@@ -23,7 +23,7 @@
       ansible.builtin.set_fact:
         __user_dns_person: { msg: "{{ ansible_failed_result.msg }}" }
 
-- name: Fail if the Dynamic DNS was not changed
+- name: Check that the Dynamic DNS was changed
   ansible.builtin.fail:
     msg: >-
       {{ __user_dns_not_done[user_dns_person_state] }} the Dynamic DNS on {{ inventory_hostname }}.

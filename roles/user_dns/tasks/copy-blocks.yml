@@ -11,7 +11,7 @@
   failed_when: false  # this service must be repairable while the cluster is down
   when: __user_dns_has_cluster and (lookup('egi.secrets.has_login') or not __user_dns_ever_copied.stat.exists)
 
-- name: Fail if a new host would serve blocked users
+- name: Check that a new host would serve no blocked user
   ansible.builtin.fail:
     msg: >-
       {{ inventory_hostname }} has never received the list of blocked users, so they could use the Dynamic DNS.

@@ -7,7 +7,7 @@
   check_mode: false
   when: user_dns_dump | length == 0
 
-- name: Fail if no dump is selected
+- name: Check that a dump is selected
   ansible.builtin.fail:
     msg: |-
       Choose a dump with -e dump=<name>. Each name has the time in UTC, and the number of hosts. Nothing was changed.
