@@ -7,12 +7,13 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.status import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils.users.people import Person
 
 
 class Options(BaseOptions):
-    search: dict[str, Any]  # The search that `audit_question` returned.
+    search: audit_answer.Search  # From the result of `audit_question`.
     lines: int = 200  # Number of entries per page as in the query.
-    people: list[dict[str, Any]] = []  # `name` and `subject` of each operator.
+    people: list[Person] = []
 
 
 class ActionModule(Operation[Options]):

@@ -6,10 +6,11 @@ from typing import Any, override
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.status import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils.users.people import Person
 
 
 class Options(audit_answer.Query, BaseOptions):
-    people: list[dict[str, Any]] = []  # `name` and `subject` of each operator.
+    people: list[Person] = []
 
 
 class ActionModule(Operation[Options]):

@@ -7,7 +7,6 @@ from typing import Any, override
 from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
@@ -16,6 +15,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     part_reports,
     spare_hosts,
 )
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
@@ -32,8 +33,14 @@ _TIMED_OUT_RE = re.compile("timeout|timed out", re.IGNORECASE)
 _API_VARIABLES = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
 
 
-class ActionModule(ActionBase):
-    """See plugins/modules/host_report.py. On a node, the task gives the options `node` and `member`.
+class Options(BaseOptions):
+    # These two are passed on to the module. They are empty on a host that is not a node.
+    node: dict[str, Any] = {}
+    member: dict[str, Any] = {}
+
+
+class ActionModule(Action[Options]):
+    """See plugins/modules/host_report.py.
 
     The expected firewall table is in the task's variable `host_report_firewall`. As an option, it would fail the whole
     task if it cannot be rendered.
@@ -43,42 +50,44 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
-        options: dict[str, Any] = {"groups": self.variables["group_names"]}
-        options["commands"] = part_reports.commands(lambda name: self._variable(name) if name in self.variables else None)
+        for_module: dict[str, Any] = {"groups": self.variables["group_names"]}
+        for_module["commands"] = part_reports.commands(lambda name: self._variable(name) if name in self.variables else None)
         api_query, spares, reachable = None, None, {}
         with ThreadPoolExecutor() as pool:
-            if "vault" in options["groups"]:
+            if "vault" in for_module["groups"]:
                 login = login_options.from_environment()
                 node, url, address, ca_file = (str(self._variable(name)) for name in _API_VARIABLES)
                 api_query = pool.submit(_query_api, login, node, url, address, ca_file)
                 spares = spare_hosts.Probe(self.variables, ca_file)
-                options["node"] = dict(self._task.args["node"])
+                options = self.read_options()
+                for_module |= {"node": dict(options.node), "member": options.member}
                 reachable = {
                     port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)
-                    for port in map(int, options["node"]["ports"])
+                    for port in map(int, options.node["ports"])
                 }
-                options["member"] = self._task.args["member"]
                 try:
-                    options["node"]["firewall_definition"] = self._variable("host_report_firewall")
+                    for_module["node"]["firewall_definition"] = self._variable("host_report_firewall")
                 except AnsibleError as error:  # such as a member whose name does not resolve
                     result["firewall_error"] = str(error)
-            found = self._read(options)
+            found = self._read(for_module)
         api = api_query.result() if api_query else {}
         api["unreachable_ports"] = [port for port, connected in reachable.items() if not connected.result()]
         # SSH timed out although the API responds, so the host is up, perhaps behind a slow jump host. Retry with a longer
         # timeout.
         if "role" in api and found.get("unreachable") and _TIMED_OUT_RE.search(found["msg"]):
             self._connection.set_option("timeout", max(_SLOW_SSH, self._connection.get_option("timeout")))
-            found = self._read(options)
+            found = self._read(for_module)
         api["active_spares"] = spares.active() if spares else []
         return result | found | ({"api": api} if api_query else {})
 
-    def _read(self, options: dict[str, Any]) -> dict[str, Any]:
+    def _read(self, for_module: dict[str, Any]) -> dict[str, Any]:
         try:
             found = broken_hosts.within(
                 _REPORT_SECONDS,
                 self._connection,
-                lambda: broken_hosts.with_retry(lambda: self._execute_module(module_args=options, task_vars=self.variables)),
+                lambda: broken_hosts.with_retry(
+                    lambda: self._execute_module(module_args=for_module, task_vars=self.variables)
+                ),
             )
             if found.get("failed"):
                 broken_hosts.probe(self._connection, self._low_level_execute_command)

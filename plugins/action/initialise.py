@@ -16,7 +16,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import initialise
 
 
 class Options(ClusterOptions, KeyOptions, CeremonyOptions, AutoUnsealOptions):
-    node_bundles: dict[str, Any] = {}  # Content of each node's copy of the bundle. Empty if the node has none.
+    node_bundles: dict[str, str] = {}  # Content of each node's copy of the bundle. Empty if the node has none.
     # This run does a rekey, so refuse a retired PGP key, and do not warn that the inventory requires a rekey.
     in_rekey: bool = False
     allowed_retired_keys: list[str] = []  # Fingerprints of the retired PGP keys that the rekey may give shares to.

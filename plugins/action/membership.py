@@ -3,6 +3,7 @@
 from dataclasses import asdict
 from typing import Any, override
 
+from ansible_collections.egi.secrets.plugins.module_utils.node.damage import Damage
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
@@ -12,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import members
 class Disk(BaseOptions):
     name: str  # Raft node id.
     has_data: bool | None = None  # Whether the host's disk holds Raft data. Null if the host is unreachable.
-    damage: dict[str, Any] | None = None  # As `node_state` returns it.
+    damage: Damage | None = None  # As `node_state` returns it.
 
 
 class Options(ClusterOptions, LoginOptions):
@@ -35,7 +36,8 @@ class ActionModule(Operation[Options]):
     def operate(self, options: Options) -> dict[str, Any]:
         known = frozenset([*(options.members or []), *(node["name"] for node in options.nodes)])
         request = membership.Request(tuple(options.remove), options.wipe, known)
-        inputs = membership_server.Inputs(options.login, options.connect(), list(map(asdict, options.hosts)), request)
+        hosts = [membership.Host(disk.name, has_data=disk.has_data, damage=disk.damage) for disk in options.hosts]
+        inputs = membership_server.Inputs(options.login, options.connect(), hosts, request)
         if options.act and not self.check_mode:
             membership_server.remove_member(inputs, options.act)
         plan = membership_server.make_plan(inputs, 0.0 if options.act else options.patience)

@@ -4,10 +4,11 @@ import json
 import sys
 from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import Any, Literal, override
+from typing import Any, Literal, TypedDict, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
     ClusterOptions,
     LoginOptions,
@@ -17,12 +18,21 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import activ
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import approles
 from ansible_collections.egi.secrets.plugins.plugin_utils.users import blocks, folders, permissions, tokens
+from ansible_collections.egi.secrets.plugins.plugin_utils.users.people import Person
 
 Result = dict[str, Any]
 
 _UNBLOCK = "egi.secrets.operate.unblock_user"
 _SHOWN = 10  # maximum number of wrapped responses that are listed
 _MAX_REASON_BYTES = 200
+
+
+class Backup(TypedDict):
+    """A backup, as `secrets-backup status` lists it."""
+
+    name: str
+    taken: float
+    received: float
 
 
 class Options(ClusterOptions, LoginOptions):
@@ -34,10 +44,9 @@ class Options(ClusterOptions, LoginOptions):
     why: str = ""  # Reason for a block, which the status shows.
     # Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
     all_wrapped: bool = False
-    # For a removal: `name`, `taken` and `received` of the newest verified backup, as `secrets-backup status` lists them.
-    backup: dict[str, Any] = {}
+    backup: Backup = option(default={})  # For a removal: the newest verified backup. Empty if there is none.
     subjects: list[str] = ["*"]  # Patterns of the subjects that can log in.
-    people: list[dict[str, Any]] = []  # `name` and `subject` of each operator.
+    people: list[Person] = []
     login_role: str = "configurator"
 
 
@@ -148,11 +157,13 @@ class ActionModule(Operation[Options]):
         by_hand = blocks.is_blocked(server, subject)
         reason = self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL}
         if (backup := self.options.backup) and not is_empty:
-            reason[blocks.BACKUP] = json.dumps({key: backup[key] for key in ("name", "taken", "received")})
+            reason[blocks.BACKUP] = json.dumps(
+                Backup(name=backup["name"], taken=backup["taken"], received=backup["received"])
+            )
         block = blocks.block(server, subject, reason)
         # An interrupted run may have recorded its backup. Later backups lack the secrets that it has deleted.
         recorded = blocks.record_of(server, subject)["metadata"].get(blocks.BACKUP)
-        first = json.loads(recorded) if recorded else {}
+        first: Backup | None = json.loads(recorded) if recorded else None
         if first:
             sys.stderr.write(f"Deleting the secrets of {subject}. {_backup_name(first)} is from before the removal.\n")
         ended = tokens.revoke_all(server, subject, block.entities, all_wrapped=False)
@@ -176,11 +187,11 @@ class ActionModule(Operation[Options]):
         return {"changed": changed, "state": "blocked" if stays else "removed", "messages": messages}
 
 
-def _backup_name(backup: Result) -> str:
+def _backup_name(backup: Backup) -> str:
     return f"The backup of {datetime.fromtimestamp(backup['taken'], UTC):%Y-%m-%d %H:%M:%S} UTC ({backup['name']})"
 
 
-def _undo_advice(subject: str, backup: Result) -> str:
+def _undo_advice(subject: str, backup: Backup) -> str:
     before = datetime.fromtimestamp(backup["received"] + 1, UTC)
     return (
         f"{_backup_name(backup)} has the secrets of that time. Later ones are lost. To get those of the backup back, run "

@@ -11,9 +11,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointi
 
 
 class Options(BaseOptions):
-    names: dict[str, Any]  # The checkers' `settings` and the `dyndns_ca`.
-    host_secrets: dict[str, Any] = {}  # The host secret of each generic name.
-    addresses: dict[str, Any] | None = None  # The address for each generic name. Default is that of its first candidate.
+    names: pointing.DeclaredNames
+    host_secrets: dict[str, str] = {}  # The host secret of each generic name.
+    addresses: dict[str, str] | None = None  # The address for each generic name. Default is that of its first candidate.
 
 
 class ActionModule(Operation[Options]):

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointi
 
 
 class Options(BaseOptions):
-    names: dict[str, Any]  # The checkers' `settings`.
+    names: pointing.DeclaredNames
 
 
 class ActionModule(MigrationStep[Options]):

@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import servi
 
 class Options(ClusterOptions, LoginOptions):
     service: str
-    held: dict[str, Any]  # Maps each host to the accessor of its secret ID, which is empty if the host has none.
+    held: dict[str, str | None]  # Maps each host to the accessor of its secret ID, which is empty if the host has none.
     complete: bool = False  # Whether `held` has all hosts. Otherwise nothing is revoked.
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import asdict, replace
-from typing import Any, Literal, override
+from typing import Any, Literal, TypedDict, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking, shown
@@ -19,6 +19,10 @@ _FALLBACK_DNS_TTL = 60  # seconds; assumed if a name's TTL cannot be looked up. 
 Change = Callable[[Server, list[Booking], int], list[Booking]]  # (server, bookings, cluster time) → new bookings
 
 
+class _Named(TypedDict):
+    name: str
+
+
 class Options(SiteOptions):
     state: Literal["booked", "cancelled", "ended", "pruned"] = "booked"
     sites: list[str] = []
@@ -29,7 +33,7 @@ class Options(SiteOptions):
     by: str = ""
     why: str = ""
     patience: float = 45.0
-    operators: list[dict[str, Any]] = option(variable="vault_cluster_operators", default=[])
+    operators: list[_Named] = option(variable="vault_cluster_operators", default=[])
     threshold: int = option(variable="vault_cluster_threshold", default=2)
     auto_unseal: bool = option(variable="auto_unseal_enabled", default=False)
 

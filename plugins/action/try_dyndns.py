@@ -5,6 +5,7 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, option
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover.generic_names import Entry
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import host_secret
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.steps import Step
 
@@ -12,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.steps imp
 class Options(BaseOptions):
     generic_name: str
     secret: str  # Its host secret. Empty if the inventory has none.
-    generic_names: list[dict[str, Any]] = option(variable="endpoint_failover_names")
+    generic_names: list[Entry] = option(variable="endpoint_failover_names")
     movable: list[dict[str, Any]]  # `names` of the failover checker's settings.
     ca: str = ""  # The CA of the DynDNS server as PEM. Empty for the system's CAs.
 

@@ -13,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import acces
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.claims import Settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.logins import Trial
+from ansible_collections.egi.secrets.plugins.plugin_utils.users.people import Person
 
 
 class LoginSettings(BaseOptions):
@@ -26,7 +27,7 @@ class LoginSettings(BaseOptions):
     user_claim: str = ""
     claim: str = ""
     web_client_id: str = ""
-    operators: list[dict[str, Any]] = []
+    operators: list[Person] = []
     vos: list[dict[str, Any]] = []
 
 

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import health 
 
 
 class Options(ClusterOptions, LoginOptions):
-    versions: dict[str, Any] = {}
+    versions: dict[str, str] = {}
     voter_timeout: float = option(variable="vault_cluster_voter_timeout", default=300)
     tolerance: int = option(variable="vault_cluster_tolerance", default=1)
     absent: list[str] = []

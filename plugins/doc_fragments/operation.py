@@ -2,7 +2,7 @@
 
 
 class ModuleDocFragment:
-    """Documentation of the options in plugins/plugin_utils/adapters/specs.py."""
+    """Documentation of the options in plugins/plugin_utils/adapters/shared_options.py."""
 
     DOCUMENTATION = r"""
 options:

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable
 from functools import partial
-from typing import Any
+from typing import TypedDict
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
@@ -14,6 +14,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import obser
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import drain, generic_names
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover.drain_server import Layout, Location, read_service
+from ansible_collections.egi.secrets.plugins.plugin_utils.failover.generic_names import DnsServer, Entry
 from ansible_collections.egi.secrets.plugins.plugin_utils.waiting import Wait
 
 type Check = Callable[[drain.Service, str], list[str]]
@@ -23,14 +24,21 @@ POLL_INTERVAL = 0.5  # seconds
 _URL = "endpoint_failover_dyndns_url"
 
 
+class CheckerSettings(TypedDict, total=False):
+    """The keys of endpoint_failover_check that operations read, in seconds."""
+
+    view_ttl: float
+    shared_interval: float
+
+
 class SiteOptions(ClusterOptions, LoginOptions):
     """A site, and where to find the generic names."""
 
     site: str
     patience: float = 90.0  # Seconds to wait for the problems to clear.
-    generic_names: list[dict[str, Any]] = option(variable="endpoint_failover_names", default=[])
-    dns_servers: list[dict[str, Any]] = option(variable="endpoint_failover_dns_servers", default=[])
-    checker_settings: dict[str, Any] = option(variable="endpoint_failover_check", default={})
+    generic_names: list[Entry] = option(variable="endpoint_failover_names", default=[])
+    dns_servers: list[DnsServer] = option(variable="endpoint_failover_dns_servers", default=[])
+    checker_settings: CheckerSettings = option(variable="endpoint_failover_check", default={})
 
 
 class SiteOperation[Options: SiteOptions](Operation[Options]):

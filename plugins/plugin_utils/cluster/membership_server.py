@@ -1,9 +1,8 @@
 """Reads the members of Raft from the cluster and removes one. The decisions are in membership.py."""
 
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 from ...module_utils.common.polling import poll
 from ...module_utils.errors import LeadershipError, MembershipError
@@ -33,13 +32,13 @@ class Inputs:
     Attributes:
         login: that of an operator.
         apis: APIs of the hosts in the inventory's group vault, and of those that leave it.
-        disks: `name`, `has_data` and `damage` of each host in the group vault; see `Host`.
+        hosts: those of the group vault. Their roles are read from the APIs.
         request: what the operator asks for.
     """
 
     login: Login
     apis: list[Api]
-    disks: Sequence[Mapping[str, Any]]
+    hosts: Sequence[Host]
     request: Request
 
 
@@ -141,10 +140,7 @@ def _read(inputs: Inputs, active: session.ActiveNode) -> tuple[list[Host], list[
         newest = max((peer.index for peer in peers), default=0)
         peers = [replace(peer, healthy=True, index=newest) if peer.name in lacking else peer for peer in peers]
     roles = {state.name: state.role for state in states}
-    hosts = [
-        Host(disk["name"], roles.get(disk["name"], "unreachable"), disk["has_data"], disk.get("damage"))
-        for disk in inputs.disks
-    ]
+    hosts = [replace(host, role=roles.get(host.name, "unreachable")) for host in inputs.hosts]
     return hosts, peers
 
 

@@ -5,7 +5,6 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from ...module_utils.errors import install_advice
 from ...module_utils.programs.endpoint_failover.model import CNAME_TO
@@ -16,6 +15,7 @@ from ..cluster import standbys
 from ..cluster.health import AUTOPILOT, AutopilotState
 from . import holds
 from .drain import Name, Service, Site
+from .generic_names import DnsServer, Entry
 
 try:
     import dns.exception
@@ -52,9 +52,9 @@ class Layout:
     """
 
     sites: Mapping[str, Location]
-    generic_names: Sequence[Mapping[str, Any]]
+    generic_names: Sequence[Entry]
     aliases: Mapping[str, str]
-    dns_servers: Sequence[Mapping[str, Any]]
+    dns_servers: Sequence[DnsServer]
     view_ttl: float
 
 
@@ -102,7 +102,7 @@ def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, di
     return None, False
 
 
-def _read_name(layout: Layout, server: Server, declared: Mapping[str, Any]) -> Name:
+def _read_name(layout: Layout, server: Server, declared: Entry) -> Name:
     servers, host = declared.get("dns_servers") or layout.dns_servers, declared.get("dyndns_host") or ""
     records = {each["name"]: _lookup(declared["name"], each, host) for each in servers}
     site_of = {location.address: site for site, location in layout.sites.items()}
@@ -118,7 +118,7 @@ def _read_name(layout: Layout, server: Server, declared: Mapping[str, Any]) -> N
     return Name(declared.get("candidates") or list(layout.sites), answers, ttl, lease.get("data") or {}, aliases)
 
 
-def _lookup(name: str, dns_server: Mapping[str, Any], host: str = "") -> dict[str, int] | None:
+def _lookup(name: str, dns_server: DnsServer, host: str = "") -> dict[str, int] | None:
     """Query one DNS server for a name. Return address → TTL in seconds, or None if there is no authoritative answer.
 
     Tries UDP and then TCP, because some networks block one of them. A CNAME is followed only if it points to `host`, the

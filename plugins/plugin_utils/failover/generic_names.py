@@ -2,12 +2,30 @@
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
-
-Entry = Mapping[str, Any]
+from typing import NotRequired, TypedDict
 
 _HOST_NAME_RE = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*\.?", re.IGNORECASE)
 _FAILOVER_ONLY_FIELDS = ("candidates", "dyndns_host", "dyndns_url", "dns_servers", "dns_primary")
+
+
+class DnsServer(TypedDict):
+    """An entry of endpoint_failover_dns_servers."""
+
+    name: str
+    address: str
+    port: NotRequired[int]
+
+
+class Entry(TypedDict):
+    """An entry of endpoint_names. The argument spec of the role endpoint_failover documents its keys."""
+
+    name: str
+    alias_of: NotRequired[str]
+    candidates: NotRequired[list[str]]
+    dyndns_host: NotRequired[str]
+    dyndns_url: NotRequired[str]
+    dns_servers: NotRequired[list[DnsServer]]
+    dns_primary: NotRequired[str]
 
 
 def movable_names(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry]:

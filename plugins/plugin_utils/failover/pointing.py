@@ -3,7 +3,7 @@
 import string
 import time
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, TypedDict
 from urllib.parse import quote, urlsplit
 
 from ...module_utils.errors import DnsError
@@ -13,6 +13,18 @@ from ..waiting import Wait
 
 _DNS_TIMEOUT = 2.0
 _PROPAGATION_TIMEOUT = 60.0  # seconds until all DNS servers have an update
+
+
+class DeclaredNames(TypedDict):
+    """The variable endpoint_failover_declared.
+
+    Attributes:
+        settings: those of the checkers, for `settings.parse`. Empty without a DynDNS service.
+        dyndns_ca: the CA of the DynDNS service as PEM.
+    """
+
+    settings: dict[str, Any]
+    dyndns_ca: str
 
 
 def _answers(name: Name) -> list[tuple[str, ...]]:

@@ -5,12 +5,13 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ...module_utils import values
 from ...module_utils.errors import shortened
 from ...module_utils.node.audit_log import OTHERS, Request, TokenUse
 from ...module_utils.programs.backup.places import KV_SEGMENTS
+from ..users.people import Person
 
 LIMIT = 200  # default number of lines per page
 MAX_LINES = 20_000
@@ -48,9 +49,21 @@ class Query:
     lines: int = LIMIT
 
 
-def question(
-    query: Query, operators: Iterable[Mapping[str, str]], now: datetime, mounts: Iterable[str] = ()
-) -> dict[str, Any]:
+class Search(TypedDict):
+    """The options of the module `audit_log`, which documents them."""
+
+    paths: list[str]
+    person: str
+    changes: bool
+    refused: bool
+    tokens: bool
+    since: str
+    until: str
+    limit: int
+    rotate: NotRequired[bool]
+
+
+def question(query: Query, operators: Iterable[Person], now: datetime, mounts: Iterable[str] = ()) -> dict[str, Any]:
     """Validate a query. Return `problem` (an error message, or empty) and `search` (options for the module `audit_log`).
 
     Args:
@@ -84,7 +97,7 @@ def question(
     if since >= until:
         return {"problem": f"The period is empty: it begins at {since:{_FORMAT}} and ends at {until:{_FORMAT}} (UTC)."}
     subjects = {operator["name"]: operator["subject"] for operator in operators}
-    search = {
+    search: Search = {
         "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else _api_paths(path, mounts),
         "person": values.subject(subjects.get(person, person.removeprefix("entity "))),
         "changes": bool(query.changes or policy),
@@ -93,8 +106,9 @@ def question(
         "since": f"{since:{_FORMAT}}",
         "until": f"{until:{_FORMAT}}",
         "limit": MAX_LINES if rotate else lines * page,
-        **({"rotate": True} if rotate else {}),
     }
+    if rotate:
+        search["rotate"] = True
     return {"problem": "", "search": search}
 
 
@@ -123,8 +137,8 @@ def _parse_option[Value](reader: Callable[[object], Value], name: str, value: ob
 
 def screen(
     results: Mapping[str, Mapping[str, Any]],
-    search: Mapping[str, Any],
-    operators: Iterable[Mapping[str, str]],
+    search: Search,
+    operators: Iterable[Person],
     lines: int = LIMIT,
 ) -> str:
     """Return the search result as text.
@@ -243,7 +257,7 @@ def _coverage_lines(results: Mapping[str, Mapping[str, Any]], since: str) -> lis
     ]
 
 
-def _search_description(search: Mapping[str, Any]) -> str:
+def _search_description(search: Search) -> str:
     """Describe the query, so that the operator can see whether a typo has caused an empty result."""
     if search["tokens"]:
         return "Searched: tokens that were opened twice, late or never."

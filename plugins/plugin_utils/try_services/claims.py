@@ -12,6 +12,7 @@ from typing import Any
 
 from ...module_utils.common.http_client import json_object
 from ..api.login import CLIENT_CLAIMS
+from ..users.people import Person
 from .steps import line
 
 _UUID = "*-*-*-*-*"
@@ -32,7 +33,7 @@ class Settings:
     user_claim: str
     claim: str
     web_client_id: str
-    operators: Sequence[Mapping[str, Any]]
+    operators: Sequence[Person]
     vos: Sequence[Mapping[str, Any]]
 
 

@@ -21,7 +21,7 @@ _SERVERS_LINE = "endpoint_failover_dns_servers: [{name: <name>, address: <IP add
 Entry = Mapping[str, Any]
 
 
-def select(name: str, declared: Sequence[Entry], movable: Sequence[Entry], secret: str) -> Name | Step:
+def select(name: str, declared: Sequence[generic_names.Entry], movable: Sequence[Entry], secret: str) -> Name | Step:
     """Return the checker's settings for a name, or the result if the inventory does not allow a test.
 
     Args:
