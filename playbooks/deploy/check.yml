@@ -64,7 +64,7 @@
   become: true
   max_fail_percentage: 0
   tasks:
-    - name: Fail if the hosts are reserved for an unfinished migration
+    - name: Check that the hosts are not reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard

@@ -33,7 +33,7 @@
         what: [hosts.first_installation]
       run_once: true
 
-    - name: Fail if the hosts are reserved for an unfinished migration
+    - name: Check that the hosts are not reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard
@@ -70,4 +70,5 @@
 
     - name: End the run
       egi.secrets.end_run:
+        result: "{{ '' if ansible_check_mode else 'The servers are deployed. egi.secrets.operate.show_status shows their state.' }}"
       run_once: true

@@ -2,7 +2,7 @@
 
 from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal, tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 
@@ -16,7 +16,7 @@ class ActionModule(Operation[Options]):
     """Decide on the next step of a change of certificates or CAs.
 
     Reads what the role `tls_rotation` has registered, and connects from the task's host to Check-in and the DynDNS service.
-    Fails if a client could not connect after the step. Changes nothing.
+    Prints the step, or fails if a client could not connect after it. Changes nothing.
     """
 
     @override
@@ -37,6 +37,7 @@ class ActionModule(Operation[Options]):
         plan = tls_rotation.next_step(nodes, options.listeners, new, vms, external, older=options.older, absent=absent)
         if plan["problems"]:
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
+        terminal.say(plan["description"])
         return {"changed": False, **plan}
 
     def _external_services(self) -> list[dict[str, str]]:

@@ -13,6 +13,7 @@
   ansible.builtin.import_role:
     name: vault_server
     tasks_from: read-state
+    rolespec_validate: false
 
 - name: Look for the CA file of the checker
   ansible.builtin.stat:
@@ -26,7 +27,7 @@
   register: tls_rotation_checker_ca
   when: __tls_rotation_checker_file is not skipped and __tls_rotation_checker_file.stat.exists
 
-- name: Check the certificate of every listener
+- name: Read the certificate of every listener
   egi.secrets.tls_listeners:
     listeners: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.tls_listeners }}"
     ca_file: "{{ vault_cluster_ca_file }}"
@@ -44,8 +45,3 @@
     older: "{{ tls_rotation_older | egi.secrets.boolean }}"
   run_once: true
   register: tls_rotation_plan
-
-- name: Show the current step of the rotation
-  egi.secrets.show:
-    msg: "{{ tls_rotation_plan.description }}"
-  run_once: true

@@ -16,7 +16,7 @@
   loop: "{{ tls_rotation_plan.nodes }}"
   loop_control: { loop_var: tls_rotation_node }
 
-- name: Check the certificate of every listener
+- name: Read the certificate of every listener
   egi.secrets.tls_listeners:
     listeners: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.tls_listeners }}"
     ca_file: "{{ vault_cluster_ca_file }}"
@@ -30,7 +30,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   register: tls_rotation_listeners
 
-- name: Require the inventory's certificate on every listener
+- name: Check that every listener serves the inventory's certificate
   ansible.builtin.assert:
     that: tls_rotation_listeners.problems | length == 0
     fail_msg: >-
@@ -54,6 +54,7 @@
   when: tls_rotation_plan.phase != 'trust'
 
 - name: Show the served certificates and the next step
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ tls_rotation_listeners.served + [tls_rotation_plan.next] }}"
+    last: true
   run_once: true
