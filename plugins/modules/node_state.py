@@ -39,6 +39,7 @@ options:
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
   firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
   recovery_record: {description: Path of the record that recover_quorum writes., type: path}
+  previous_dir: {description: Directory in which a restart keeps the files for a rollback., type: path, version_added: 2.3.0}
   checksum: {description: "Whether to return C(binary), which takes most of the time.", type: bool, default: true}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
@@ -69,6 +70,7 @@ state:
     - C(settings) has what the server runs with, or would start with. It has audit (devices by name), api_ports,
       raft_address, other_data_dir (its data directory, if O(raft_log) is not in it), writable and writable_by_drop_ins
       (directories in its unit), and admitted (addresses in the file of its firewall).
+    - C(has_previous_dir) says whether O(previous_dir) exists. It is null without that option.
     - C(cluster_peers) has the remote addresses of the open connections on the cluster port.
     - C(damage) is null, or has C(why) and C(kind). V(damaged) cannot use its data; V(crashed) crashes, or fails to start.
     - C(write_problem) says why the running server cannot write its data, or is empty.
@@ -110,6 +112,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "firewall_table": {"type": "str"},
     "firewall_definition": {"type": "str"},
     "recovery_record": {"type": "path"},
+    "previous_dir": {"type": "path"},
     "checksum": {"type": "bool", "default": True},
 }
 

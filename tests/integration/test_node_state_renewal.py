@@ -46,6 +46,15 @@ def test_a_new_read_renews_the_decisions(after):
     assert after(step("read-state")) == [None, True]
 
 
+@pytest.mark.slow
+def test_a_read_shows_whether_a_rollback_copy_is_left(after, tmp_path):
+    def reads(directory, expected):
+        read = step("read-state", vars={"__vault_server_previous_dir": str(directory)})
+        return [read, {"assert": {"that": f"vault_server_state.has_previous_dir is {expected}"}}]
+
+    after({"block": [*reads(tmp_path, "true"), *reads(tmp_path / "missing", "false")]})
+
+
 def test_a_read_records_the_time_of_the_controller_once(after):
     since = {"assert": {"that": "0 < now().timestamp() - vault_server_state.controller_time < 600"}}
     before = {"assert": {"that": "vault_server_state.controller_time < later"}}

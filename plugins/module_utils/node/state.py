@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common import commands, http_client
-from ..common.file_types import is_symlink
+from ..common.file_types import exists, is_symlink
 from ..common.polling import poll
 from ..errors import PemError
 from . import (
@@ -80,6 +80,7 @@ class Node:
     raft_log: Path
     firewall: tuple[str, str] | None = None  # name and expected definition of the nftables table
     recovery_record: Path | None = None
+    previous_dir: Path | None = None
 
     @classmethod
     def from_options(cls, options: Mapping[str, Any]) -> Node:
@@ -105,6 +106,7 @@ class Node:
             raft_log=Path(options["raft_log"]),
             firewall=(options["firewall_table"], definition) if definition else None,
             recovery_record=Path(record) if record else None,
+            previous_dir=Path(previous) if (previous := options.get("previous_dir")) else None,
         )
 
 
@@ -137,6 +139,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "sealed_itself": sealed_itself,
         "deployed_with": version.deployed(),
         "started_files_known": has_rollback_copies(node),
+        "has_previous_dir": exists(node.previous_dir) if node.previous_dir else None,
         "reload_pending": reload_reasons(node, tls, running=process is not None),
         "server": server,
         "ports": tcp_ports.listening(node.listen_address, [*node.ports, node.cluster_port]),

@@ -170,7 +170,9 @@ __vault_server_state_options:
   raft_log: "{{ vault_server_data_dir }}/raft/raft.db"
   recovery_record: "{{ __vault_server_recovery_record }}"
 # Only install.yml and the check server.build need the checksum of the binary, which reads 180 MB.
-__vault_server_read_options: "{{ __vault_server_state_options | combine({'checksum': __vault_server_with_checksum | default(true)}) }}"
+__vault_server_read_options: >-
+  {{ __vault_server_state_options
+     | combine({'checksum': __vault_server_with_checksum | default(true), 'previous_dir': __vault_server_previous_dir}) }}
 # Options of the module member_state, for the status and the node's own check.
 __vault_server_member_options:
   bundle: "{{ __vault_server_paths.config_dir }}/unseal-bundle.json"
