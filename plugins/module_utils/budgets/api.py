@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Any
 
-from ..node_api import cluster
 from ..node_api.api import Api
 from ..snapshots import snapshots
 
@@ -20,7 +19,7 @@ class QuotaApi(Api):
     def ask(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Return the `data` of a response, or all of it if it has no such field. Empty if there is nothing to read."""
         accept = (HTTPStatus.OK, HTTPStatus.NO_CONTENT, *([HTTPStatus.NOT_FOUND] if method == "GET" else []))
-        status, content = self._send(method, path, body, accept)
+        status, content = self._client.send(method, path, body, token=self._token, accept=accept)
         return {} if status == HTTPStatus.NOT_FOUND else content.get("data", content) or {}
 
     def entry(self, name: str) -> dict[str, Any]:
@@ -41,12 +40,12 @@ class QuotaApi(Api):
     def secrets(self, patience: float) -> Iterator[tuple[str, int]]:
         """Yield the API path and size of each secret. They come from a snapshot, so the job never sees a decrypted value.
 
-        See `cluster.snapshot` for `patience`, and for the errors.
+        See `MemberClient.snapshot` for `patience`, and for the errors.
         """
         if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
             return  # the mount was deleted, so there are no secrets
         prefix = f"logical/{mount['uuid']}/"
-        with cluster.snapshot(self._settings, self._member, self._token, patience) as response:
+        with self._client.snapshot(self._token, patience) as response:
             for path, size in snapshots.streamed_sizes(response):
                 if path.startswith(prefix):
                     yield f"secrets/{path.removeprefix(prefix)}", size

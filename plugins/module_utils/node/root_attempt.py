@@ -14,10 +14,12 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from http.client import HTTPResponse
 from pathlib import Path
 from typing import Any, TypeVar
 
 from ..common import http_client
+from ..common.api_client import ApiClient, Json
 from ..common.polling import retry
 from ..errors import WRONG_BUNDLE, NodeError, RefusedError, UnreachableError
 from ..products import AUDIT_LOG
@@ -25,7 +27,6 @@ from ..raft import TAKEOVER
 
 MAX_ATTEMPTS = 5  # how often one run starts a new attempt if somebody else keeps replacing it
 _NO_LEADER_STATUS = 500  # status of a standby that knows no active node
-_OK = range(200, 300)
 _RESUBMIT_ADVICE = "Operators who had submitted a share must run this again; their shares are still valid."
 
 AnyShare = TypeVar("AnyShare")
@@ -237,7 +238,7 @@ def _refusal_message(error: RefusedError, wrong_sets: int) -> str:
     )
 
 
-class SocketApi:
+class SocketApi(ApiClient):
     """The endpoints on the server's Unix socket.
 
     Args:
@@ -256,46 +257,42 @@ class SocketApi:
         def has_no_leader(error: Exception) -> bool:
             return isinstance(error, RefusedError) and (error.redirected or error.status == _NO_LEADER_STATUS)
 
-        return Attempt.parse(retry(lambda: self._request("GET", self._attempt), has_no_leader, timeout=TAKEOVER, pause=0.5))
+        return Attempt.parse(retry(lambda: self.ask("GET", self._attempt), has_no_leader, timeout=TAKEOVER, pause=0.5))
 
     def start(self, pgp_key: str) -> Attempt:
         """Start an attempt."""
-        return Attempt.parse(self._request("PUT", self._attempt, {"pgp_key": pgp_key}))
+        return Attempt.parse(self.ask("PUT", self._attempt, {"pgp_key": pgp_key}))
 
     def cancel(self) -> None:
         """Cancel the current attempt."""
-        self._request("DELETE", self._attempt)
+        self.ask("DELETE", self._attempt)
 
     def submit(self, nonce: str, key: str) -> Attempt:
         """Submit a share to the attempt with this nonce."""
-        return Attempt.parse(self._request("PUT", self._update, {"nonce": nonce, "key": key}))
+        return Attempt.parse(self.ask("PUT", self._update, {"nonce": nonce, "key": key}))
 
-    def _request(self, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-        connection = http_client.UnixConnection(self._path, self._timeout)
+    def _connect(self) -> http_client.UnixConnection:
+        return http_client.UnixConnection(self._path, self._timeout)
+
+    def _content(self, response: HTTPResponse) -> Json:
+        text = response.read()
         try:
-            with http_client.request(connection, method, http_client.api_path(path), body) as response:
-                text = response.read()
-        except http_client.FAILURES as error:
-            raise UnreachableError(
-                "",
-                f"The server does not respond to {method} {path} on its Unix socket {self._path} ({type(error).__name__}). "
-                "Find the cause with egi.secrets.operate.show_status, then run this again.",
-            ) from None
-        try:
-            parsed = http_client.json_object(text)
-        except ValueError:
-            parsed = {}
-        if response.status in _OK:
-            return parsed
-        # Drop the text after the semicolon, because it contains the correct nonce.
-        reasons = [str(reason).partition(";")[0] for reason in parsed.get("errors") or []]
-        raise RefusedError(
+            return http_client.json_object(text)
+        except ValueError:  # the status still counts, such as that of a redirect
+            return {}
+
+    def _no_response(self, method: str, path: str, error: Exception) -> Exception:
+        return UnreachableError(
             "",
-            response.status,
-            reasons,
-            f"The server refused {method} {path} on its Unix socket: HTTP {response.status}, "
-            f"{'; '.join(reasons) or 'no reason given'}.",
+            f"The server does not respond to {method} {path} on its Unix socket {self._path} ({type(error).__name__}). "
+            "Find the cause with egi.secrets.operate.show_status, then run this again.",
         )
+
+    def _refusal(self, method: str, path: str, status: int, content: Json) -> Exception:
+        # Drop the text after the semicolon, because it contains the correct nonce.
+        reasons = [str(reason).partition(";")[0] for reason in content.get("errors") or []]
+        why = f"HTTP {status}, {'; '.join(reasons) or 'no reason given'}"
+        return RefusedError("", status, reasons, f"The server refused {method} {path} on its Unix socket: {why}.")
 
 
 def now() -> float:

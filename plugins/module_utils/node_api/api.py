@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Container, Mapping
-from functools import cached_property, partial
+from collections.abc import Mapping
+from functools import cached_property
 from http import HTTPStatus
 from typing import Any
 
-from ..common import approle, http_client
+from ..common import http_client
+from ..common.api_client import ANY_STATUS
 from ..common.backup_errors import BackupError
 from . import cluster
 from .settings import Member, Settings
@@ -24,7 +25,7 @@ class Api:
         member = member or next((candidate for candidate in settings.members if candidate.host == settings.host), None)
         if member is None:
             raise BackupError(f"{settings.host} is not a member in the settings of the backups")
-        self._settings, self._member, self.node = settings, member, member.name
+        self._client, self.node = cluster.MemberClient(settings, member), member.name
         self.others = [other.name for other in settings.members if other != member]
 
     def leader(self) -> dict[str, Any]:
@@ -39,11 +40,8 @@ class Api:
     def anonymous(
         self, method: str, path: str, body: Mapping[str, str] | None = None, *, timeout: float = 0.0
     ) -> tuple[int, dict[str, Any]]:
-        """Send a request without a token. Return the status and the content of any response. See `cluster.request`."""
-        with cluster.request(
-            self._settings, self._member, method, path, body, accept=range(600), timeout=timeout
-        ) as response:
-            return response.status, http_client.json_object(response.read())
+        """Send a request without a token. Return the status and the content of any response."""
+        return self._client.send(method, path, body, accept=ANY_STATUS, timeout=timeout)
 
     def read(self, path: str) -> dict[str, Any]:
         """Return the `data` of an object; empty if it does not exist."""
@@ -54,14 +52,8 @@ class Api:
         return list(self._data("LIST", path).get("keys") or ())
 
     def _data(self, method: str, path: str) -> dict[str, Any]:
-        return self._send(method, path, accept=(HTTPStatus.OK, HTTPStatus.NOT_FOUND))[1].get("data") or {}
-
-    def _send(
-        self, method: str, path: str, body: Mapping[str, Any] | None = None, accept: Container[int] = range(200, 300)
-    ) -> tuple[int, dict[str, Any]]:
-        """Send a request with the token. Return the status and the content of the response."""
-        with cluster.request(self._settings, self._member, method, path, body, token=self._token, accept=accept) as response:
-            return response.status, http_client.json_object(response.read())
+        accept = (HTTPStatus.OK, HTTPStatus.NOT_FOUND)
+        return self._client.send(method, path, token=self._token, accept=accept)[1].get("data") or {}
 
     def record(self, path: str) -> dict[str, Any]:
         """Return the record that `store` wrote to a KV path; empty if it does not exist."""
@@ -73,11 +65,11 @@ class Api:
 
     def write(self, path: str, body: Mapping[str, object]) -> None:
         """Write `body` to an API path."""
-        self._send("POST", path, body)
+        self._client.ask("POST", path, body, token=self._token)
 
     @cached_property
     def _token(self) -> str:
-        return approle.log_in(partial(cluster.ask, self._settings, self._member), cluster.credentials(self._settings))
+        return self._client.log_in(cluster.credentials(self._client.settings))
 
 
 def packed(record: Mapping[str, Any]) -> dict[str, Any]:

@@ -10,20 +10,59 @@ import http.client
 import json
 import shutil
 import ssl
-from collections.abc import Callable, Container, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import Any
 from urllib.parse import urlsplit
 
-from ..common import approle, http_client, snapshot_download
+from ..common import http_client, snapshot_download
+from ..common.api_client import ANY_STATUS, ApiClient, Json, approle_credentials
 from ..common.backup_errors import BackupError, ForbiddenError
 from ..snapshots import snapshots
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response
 _AUTHENTICATED_TIMEOUT = 120.0  # seconds to wait for the response to a request with a token
+
+
+class MemberClient(ApiClient):
+    """The API of one member."""
+
+    error, token_timeout = BackupError, _AUTHENTICATED_TIMEOUT
+
+    def __init__(self, settings: Settings, member: Member) -> None:
+        self.settings, self.member, self.name = settings, member, member.name
+
+    def _connect(self) -> http_client.TlsConnection:
+        return _connection(self.settings, self.member, _TIMEOUT)
+
+    def _no_response(self, _method: str, path: str, error: Exception) -> Exception:
+        return BackupError(f"{self.name} ({self.member.url}) did not answer {path}: {error}")
+
+    def _refusal(self, method: str, path: str, status: int, content: Json) -> Exception:
+        error = super()._refusal(method, path, status, content)
+        return ForbiddenError(str(error)) if status == http.client.FORBIDDEN else error
+
+    @contextmanager
+    def snapshot(self, token: str, patience: float) -> Iterator[http.client.HTTPResponse]:
+        """Yield the stream of the member's snapshot. See `snapshot_download.Watch` for `patience`.
+
+        Raises:
+            GaveWayError: the stream was closed, so that it does not block an election.
+            BackupError: the member refused the request, or did not respond.
+        """
+
+        def ask_leader(timeout: float) -> tuple[int, bytes]:
+            with http_client.request(_connection(self.settings, self.member, timeout), "GET", "/v1/sys/leader") as leader:
+                return leader.status, leader.read()
+
+        with (
+            snapshot_download.Watch(self.name, ask_leader, patience) as watch,
+            self.stream("GET", snapshot_download.PATH, token=token, timeout=snapshot_download.TIMEOUT) as response,
+        ):
+            watch.attach(response.fileno())
+            yield response
 
 
 def take(settings: Settings, target: Path) -> dict[str, int | str]:
@@ -44,17 +83,17 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
 
 def _has_leader(settings: Settings) -> bool:
     try:
-        return bool(ask(settings, active(settings)[0], "GET", "sys/leader").get("is_self"))
+        return bool(active(settings)[0].ask("GET", "sys/leader").get("is_self"))
     except BackupError:
         return False
 
 
 def _take_once(settings: Settings, target: Path, patience: float) -> dict[str, int | str]:
-    approle_credentials = credentials(settings)
+    login = credentials(settings)
     member, health = active(settings)
-    committed = int(ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
-    token = approle.log_in(partial(ask, settings, member), approle_credentials)
-    with target.open("wb") as file, snapshot(settings, member, token, patience) as response:
+    committed = int(member.ask("GET", "sys/leader").get("raft_committed_index") or 0)
+    token = member.log_in(login)
+    with target.open("wb") as file, member.snapshot(token, patience) as response:
         try:
             shutil.copyfileobj(response, file)
         except (OSError, http.client.HTTPException) as error:
@@ -69,27 +108,6 @@ def _take_once(settings: Settings, target: Path, patience: float) -> dict[str, i
         "version": str(health["version"]),
         "node": member.name,
     }
-
-
-@contextmanager
-def snapshot(settings: Settings, member: Member, token: str, patience: float) -> Iterator[http.client.HTTPResponse]:
-    """Yield the stream of a member's snapshot. See `snapshot_download.Watch` for `patience`.
-
-    Raises:
-        GaveWayError: the stream was closed, so that it does not block an election.
-        BackupError: the member refused the request, or did not respond.
-    """
-
-    def ask_leader(timeout: float) -> tuple[int, bytes]:
-        with http_client.request(_connection(settings, member, timeout), "GET", "/v1/sys/leader") as leader:
-            return leader.status, leader.read()
-
-    with (
-        snapshot_download.Watch(member.name, ask_leader, patience) as watch,
-        request(settings, member, "GET", snapshot_download.PATH, token=token, timeout=snapshot_download.TIMEOUT) as response,
-    ):
-        watch.attach(response.fileno())
-        yield response
 
 
 def tree(folder: str, list_folder: Callable[[str], list[str]]) -> Iterator[str]:
@@ -112,7 +130,7 @@ def tree(folder: str, list_folder: Callable[[str], list[str]]) -> Iterator[str]:
 def credentials(settings: Settings) -> dict[str, str]:
     """Return the AppRole credentials of the service `backup`."""
     try:
-        return approle.credentials(settings.directory / "approle")
+        return approle_credentials(settings.directory / "approle")
     except OSError:
         raise BackupError(
             f"{settings.host} has no AppRole credentials. Run egi.secrets.deploy.backup "
@@ -120,16 +138,16 @@ def credentials(settings: Settings) -> dict[str, str]:
         ) from None
 
 
-def active(settings: Settings) -> tuple[Member, dict[str, Any]]:
-    """Return the active node and its health.
+def active(settings: Settings) -> tuple[MemberClient, Json]:
+    """Return a client of the active node, and that node's health.
 
     Raises:
         BackupError: no node is active.
     """
     problems, standbys = [], []
-    for member in settings.members:
+    for member in map(partial(MemberClient, settings), settings.members):
         try:
-            with request(settings, member, "GET", "sys/health", accept=range(600)) as response:
+            with member.stream("GET", "sys/health", accept=ANY_STATUS) as response:
                 if response.status == http.client.OK:
                     return member, json.loads(response.read())
                 standbys += [member] if response.status == http.client.TOO_MANY_REQUESTS else []
@@ -140,21 +158,14 @@ def active(settings: Settings) -> tuple[Member, dict[str, Any]]:
     raise BackupError(" ".join(["No node is active.", *problems]))
 
 
-def _unknown_leader(settings: Settings, standbys: list[Member]) -> str:
+def _unknown_leader(settings: Settings, standbys: list[MemberClient]) -> str:
     """Return the address of an active node that has joined after the settings were written; empty if there is none."""
     for member in standbys:
-        with suppress(BackupError, ValueError):
-            leader = str(ask(settings, member, "GET", "sys/leader").get("leader_address") or "")
+        with suppress(BackupError):
+            leader = str(member.ask("GET", "sys/leader").get("leader_address") or "")
             if leader not in ["", *(other.url for other in settings.members)]:
                 return leader
     return ""
-
-
-def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Send a request, and return the JSON response."""
-    with request(settings, member, method, path, body) as response:
-        content: dict[str, Any] = json.loads(response.read())
-        return content
 
 
 def ssh_family(settings: Settings, name: str) -> str:
@@ -182,35 +193,3 @@ def _connection(settings: Settings, member: Member, timeout: float) -> http_clie
         real_address=member.peer_address,
         like=_own_address(settings),
     )
-
-
-@contextmanager
-def request(
-    settings: Settings,
-    member: Member,
-    method: str,
-    path: str,
-    body: Mapping[str, Any] | bytes | None = None,
-    *,
-    token: str = "",
-    accept: Container[int] = range(200, 300),
-    timeout: float = 0.0,
-) -> Iterator[http.client.HTTPResponse]:
-    """Send a request to a member, and yield its response. A body of bytes is sent as it is.
-
-    `timeout` replaces the default number of seconds to wait for the response.
-
-    Raises:
-        BackupError: there is no response, or its status is not in `accept`.
-    """
-    connection = _connection(settings, member, _TIMEOUT)
-    target, response_timeout = http_client.api_path(path), timeout or (_AUTHENTICATED_TIMEOUT if token else _TIMEOUT)
-    try:
-        with http_client.request(connection, method, target, body, token=token, patience=response_timeout) as response:
-            if response.status not in accept:
-                reasons = http_client.reasons(http_client.json_object(response.read()))
-                error_type = ForbiddenError if response.status == http.client.FORBIDDEN else BackupError
-                raise error_type(f"{member.name} refused {path}: HTTP {response.status}, {reasons}")
-            yield response
-    except http_client.FAILURES as error:
-        raise BackupError(f"{member.name} ({member.url}) did not answer {path}: {error}") from None

@@ -125,6 +125,7 @@ class Server:
         missing_ok: bool = False,
         token: Secret | None = None,
         timeout: float = 0.0,
+        wrap_ttl: str = "",
     ) -> dict[str, Any] | None:
         """Make one request.
 
@@ -135,6 +136,7 @@ class Server:
             missing_ok: return None instead of an error for the status 404, and for 405 after LIST.
             token: token for this request only.
             timeout: seconds to wait for the response to a request that takes longer than others.
+            wrap_ttl: asks for a wrapped response with this lifetime, such as 10m.
 
         Returns:
             The JSON object of the response, empty if there is none.
@@ -150,7 +152,7 @@ class Server:
         options = {"timeout": self._longer_timeouts(timeout)} if timeout else {}
         limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(TAKEOVER)
         while True:
-            response = self._send(method, path, token or self._token, json=body, **options)
+            response = self._send(method, path, token or self._token, json=body, wrap_ttl=wrap_ttl, **options)
             status, text = response.status_code, response.content
             if status == TOO_MANY:
                 finished = limit.is_over(f"{self.node.name} limits the rate of requests.")

@@ -126,7 +126,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
             method: an HTTP method, or LIST.
             path: below /v1/, not quoted.
             token: token for this request.
-            options: as in the package requests: `json`, `stream`, and `timeout` in seconds.
+            options: as in the package requests: `json`, `stream`, and `timeout` in seconds. hvac adds `wrap_ttl`.
 
         Raises:
             RefusedError: the token cannot be sent.

@@ -37,9 +37,10 @@ class _UnixSocket(BaseAdapter):
     def send(self, request: requests.PreparedRequest, *_args: Any, **_kwargs: Any) -> Response:  # noqa: ANN401
         connection, response = http_client.UnixConnection(self._socket, self._timeout), Response()
         body = request.body if isinstance(request.body, bytes) else None
-        token = str(request.headers.get("X-Vault-Token", ""))
+        token, wrap_ttl = (str(request.headers.get(name, "")) for name in ("X-Vault-Token", "X-Vault-Wrap-TTL"))
+        method, path = str(request.method), request.path_url
         try:
-            with http_client.request(connection, str(request.method), request.path_url, body, token=token) as received:
+            with http_client.request(connection, method, path, body, token=token, wrap_ttl=wrap_ttl) as received:
                 response.status_code, response.raw = received.status, io.BytesIO(received.read())
         except TimeoutError as error:
             raise TimedOutError from error

@@ -32,12 +32,12 @@ def results(binary: Path, declared: Mapping[str, Any], policy_dir: Path) -> tupl
 
     Raises:
         CannotRunError: this controller cannot run the program.
-        ServerError: the server did not start, or has refused a request that users need.
-        SecretsError: the server has refused the configuration.
+        ServerError: the server did not start.
+        SecretsError: the server has refused the configuration, or a request that users need.
     """
     issuer = OwnIssuer()
     settings = {"settings": {"jwt_validation_pubkeys": [issuer.public_key]}}
-    auth = [each | settings if each["path"] == OPERATORS_AUTH else each for each in declared["auth"]]
+    auth = [method | settings if method["path"] == OPERATORS_AUTH else method for method in declared["auth"]]
     declaration = declare.read(derived.added_to({**declared, "auth": auth}), policies.BUILT_IN, ())
     with configured(binary, declaration) as server:
         faults = list(_second_run(server, declaration))
@@ -55,12 +55,12 @@ def _second_run(server: Configured, declaration: Declaration) -> Iterator[str]:
 
 def _damage(server: Configured, users: Users) -> Iterator[str]:
     content = sample_values.secret(described_fields(server))
-    places = {
+    secrets = {
         "A user's secret": (users.owner, PERSONAL_SECRET),
         "A VO's secret": (users.member, VO_SECRET),
         "A locker": (users.locker, "cubbyhole/test"),
     }
-    for what, (client, path) in places.items():
+    for what, (client, path) in secrets.items():
         client.ask("POST", path, content)
         yield from _changes(what, content, client.ask("GET", path))
     wrapping_token = users.owner.ask("GET", PERSONAL_SECRET, wrap_ttl="10m")["wrap_info"]["token"]
@@ -87,12 +87,12 @@ def described_fields(server: Configured) -> set[str]:
 def _changes(what: str, stored: Mapping[str, object], response: Mapping[str, Any]) -> Iterator[str]:
     """Compare the representations, because Python considers 0 and False equal."""
     before, after = (
-        {key: json.dumps(value, sort_keys=True) for key, value in each.items()}
-        for each in (stored, response.get("data") or {})
+        {key: json.dumps(value, sort_keys=True) for key, value in secret.items()}
+        for secret in (stored, response.get("data") or {})
     )
     changed = [key for key in dict.fromkeys([*before, *after]) if before.get(key) != after.get(key)]
     for key in changed[:_SHOWN_KEYS]:
-        returned, sent = (_shortened(each.get(key, "nothing")) for each in (after, before))
+        returned, sent = (_shortened(values.get(key, "nothing")) for values in (after, before))
         yield f"{what} has returned {returned} for the key `{_shortened(key)}`, but {sent} was stored."
     if len(changed) > _SHOWN_KEYS:
         yield f"{what} differs in {len(changed)} keys."

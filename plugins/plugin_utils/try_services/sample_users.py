@@ -1,12 +1,13 @@
 """The users of the test of a release: their logins, and what they must not be able to do."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
 
-from ...module_utils.common import http_client
-from ...module_utils.common.backup_errors import ServerError
+from ...module_utils.errors import RefusedError
 from ..api.login import OPERATORS_AUTH
+from ..api.transport import Secret
 from .own_issuer import OwnIssuer
 from .sample_service import CLAIM, DOMAIN, OTHER_VO, READ_ONLY_VO, VO
 from .server import Configured
@@ -24,28 +25,18 @@ class Client:
     server: Configured
     token: str
 
-    def send(self, method: str, path: str, body: http_client.Body = None, wrap_ttl: str = "") -> tuple[int, dict[str, Any]]:
-        """Return the status and the content of the response. Raise ServerError if there is none."""
-        connection = http_client.UnixConnection(self.server.process.socket, self.server.process.seconds)
-        target = http_client.api_path(path)
-        try:
-            with http_client.request(connection, method, target, body, token=self.token, wrap_ttl=wrap_ttl) as response:
-                return response.status, http_client.json_object(response.read())
-        except http_client.FAILURES as error:
-            raise ServerError(f"The server did not respond to {method} {path}: {error}") from None
+    def ask(self, method: str, path: str, body: Mapping[str, object] | None = None, wrap_ttl: str = "") -> dict[str, Any]:
+        """Return the content of the response. Raise NodeError if the request fails."""
+        token = Secret(self.token) if self.token else None
+        return self.server.anonymous.request(method, path, body, token=token, wrap_ttl=wrap_ttl) or {}
 
-    def may(self, method: str, path: str, body: http_client.Body = None) -> bool:
+    def may(self, method: str, path: str, body: Mapping[str, object] | None = None) -> bool:
         """Send a request, and return whether it has succeeded."""
-        return self.send(method, path, body)[0] in (HTTPStatus.OK, HTTPStatus.NO_CONTENT)
-
-    def ask(self, method: str, path: str, body: http_client.Body = None, wrap_ttl: str = "") -> dict[str, Any]:
-        """Return the content of the response. Raise ServerError if the request fails."""
-        status, content = self.send(method, path, body, wrap_ttl)
-        if status not in (HTTPStatus.OK, HTTPStatus.NO_CONTENT):
-            raise ServerError(
-                f"The server has refused a user's {method} {path}: HTTP {status}, {http_client.reasons(content)}"
-            )
-        return content
+        try:
+            self.ask(method, path, body)
+        except RefusedError as error:
+            return error.status == HTTPStatus.OK  # the access was allowed, although the response is empty or damaged
+        return True
 
 
 class Users:

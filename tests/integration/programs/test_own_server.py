@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.common import approle, http_client, own_server
+from ansible_collections.egi.secrets.plugins.module_utils.common import api_client, http_client, own_server
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backup
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import settings as backup_settings
@@ -50,7 +50,7 @@ class Nodes:
         return self.configured.cluster[name]
 
     def login(self, role: str) -> dict[str, str]:
-        return approle.credentials(self.directory / role / "approle")
+        return api_client.approle_credentials(self.directory / role / "approle")
 
     def ask(
         self, node: str, source: str, method: str, path: str, body: object = None, *, token: str = ""

@@ -306,8 +306,7 @@ def test_a_deleted_mount_is_reported_until_it_is_restored(node):
     assert node.critical() == ["MountLost"]
 
     restore = ("POST", "sys/storage/raft/snapshot", backup.getvalue())
-    with cluster.request(node.known, node.known.members[0], *restore, token=node.service.server.root):
-        pass
+    cluster.MemberClient(node.known, node.known.members[0]).ask(*restore, token=node.service.server.root)
     wait_for(lambda: node.root.read(SECRET) is not None, 60)
     assert node.service.server.client(node.service.login("ada")).read(SECRET) == {"password": "1"}
     assert (node.check()["lost_mounts"], node.configure().succeeded()["problems"]) == ({}, [])

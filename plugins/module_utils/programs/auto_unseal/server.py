@@ -2,18 +2,29 @@
 
 from __future__ import annotations
 
-import json
 import mmap
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from http import HTTPStatus
 from pathlib import Path
-from typing import Any
 
-from ...common import http_client
+from ...common.api_client import ANY_STATUS, ApiClient
+from ...common.http_client import UnixConnection
 from .errors import UnsealError
 
 _TIMEOUT = 60.0  # seconds; the request with the last share is slow while the host is busy booting
+
+
+class _Server(ApiClient):
+    error = UnsealError
+
+    def __init__(self, socket: Path) -> None:
+        self.connection = UnixConnection(socket, _TIMEOUT)
+
+    def _connect(self) -> UnixConnection:
+        return self.connection
+
+    def _no_response(self, _method: str, path: str, error: Exception) -> Exception:
+        return UnsealError(f"The server did not answer {path} ({type(error).__name__}).")
 
 
 @dataclass(frozen=True)
@@ -27,11 +38,12 @@ class SealStatus:
 
 def seal_status(path: Path) -> SealStatus | None:
     """Return the state of the server; None if it does not respond."""
+    server = _Server(path)
     try:
-        pid, status, response = _request(path, "GET", "sys/seal-status")
+        response = server.ask("GET", "sys/seal-status")
     except UnsealError:
         return None
-    return SealStatus(pid, response["sealed"], (response["t"], response["n"])) if status == HTTPStatus.OK else None
+    return SealStatus(server.connection.pid, response["sealed"], (response["t"], response["n"])) if response else None
 
 
 def unseal(path: Path, shares: Sequence[str]) -> bool:
@@ -40,9 +52,10 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
     Raises:
         UnsealError: the server does not respond.
     """
-    _request(path, "PUT", "sys/unseal", {"reset": True})
+    server = _Server(path)
+    server.send("PUT", "sys/unseal", {"reset": True}, accept=ANY_STATUS)
     for share in shares:
-        _, _, response = _request(path, "PUT", "sys/unseal", {"key": share})
+        _, response = server.send("PUT", "sys/unseal", {"key": share}, accept=ANY_STATUS)
         if response.get("sealed") is False:
             return True
     return False
@@ -54,7 +67,7 @@ def raft_members(path: Path) -> list[str]:
     Use the JSON metrics, which cover only the last ten seconds. The Prometheus format would still list a removed node.
     """
     try:
-        gauges = _request(path, "GET", "sys/metrics")[2].get("Gauges") or []
+        gauges = _Server(path).ask("GET", "sys/metrics").get("Gauges") or []
     except UnsealError:
         return []
     return sorted(gauge["Labels"]["node_id"] for gauge in gauges if gauge["Name"].endswith(".autopilot.node.healthy"))
@@ -67,15 +80,3 @@ def has_raft_data(log: Path) -> bool:
             return content.find(b"CurrentTerm") >= 0
     except (FileNotFoundError, ValueError):  # missing or empty
         return False
-
-
-def _request(
-    path: Path, method: str, endpoint: str, body: Mapping[str, Any] | None = None
-) -> tuple[int, int, dict[str, Any]]:
-    """Return the server's process id, the HTTP status, and the response body."""
-    connection = http_client.UnixConnection(path, _TIMEOUT)
-    try:
-        with http_client.request(connection, method, http_client.api_path(endpoint), body) as response:
-            return connection.pid, response.status, json.loads(response.read())
-    except http_client.FAILURES as error:
-        raise UnsealError(f"The server did not answer {endpoint} ({type(error).__name__}).") from None

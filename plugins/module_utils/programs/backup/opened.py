@@ -10,7 +10,6 @@ to generate the root token that reads the restored data.
 
 from __future__ import annotations
 
-import base64
 import http.client
 import json
 import os
@@ -27,10 +26,12 @@ from pathlib import Path
 from typing import Any
 
 from ...common import extra_slashes, json_files
+from ...common.api_client import ANY_STATUS
 from ...common.backup_errors import BackupError, ServerError
 from ...node_api import cluster
 from ...node_api.settings import Settings
 from ...snapshots import snapshots
+from ...snapshots.local import ROOT_ATTEMPT
 from ...snapshots.trial import TemporaryServer, temporary_server
 from . import package, places, storage, write_back
 
@@ -40,7 +41,6 @@ RECORD = "rehearsal.json"  # file in the state directory that records when opera
 _TEST_READ_PATH = "sys/policies/acl/operator"  # read as a test: it exists in every configured cluster, and is not secret
 # Not restored, because rate limit quotas reject Unix socket requests, which have no client address.
 _QUOTAS_PREFIX = "sys/quotas"
-_ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 
 
 @dataclass
@@ -135,7 +135,11 @@ class Opened:
         return asdict(outcome)
 
     def _read(self, path: str, token: str) -> tuple[int, bytes]:
-        return self.server.exchange_bytes("GET", places.data(path), token=token)
+        try:
+            with self.server.stream("GET", places.data(path), token=token, accept=ANY_STATUS) as response:
+                return response.status, response.read()
+        except ServerError:
+            return 0, b""
 
     def _read_data(self, path: str, token: str) -> bytes:
         status, response = self._read(path, token)
@@ -159,13 +163,8 @@ class Opened:
             for key in keys:
                 self.server.ask("PUT", "sys/unseal", {"key": key})
             self.server.wait_until_active()
-        self.server.exchange("DELETE", _ATTEMPT)  # cancel an attempt left over from a failure
-        attempt = self.server.ask("PUT", _ATTEMPT, {})
-        for key in keys:
-            response = self.server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key})
-        encoded = str(response["encoded_token"])
-        token = base64.b64decode(encoded + "=" * (-len(encoded) % 4))
-        return bytes(one ^ other for one, other in zip(token, attempt["otp"].encode(), strict=True)).decode()
+        self.server.exchange("DELETE", ROOT_ATTEMPT)  # cancel an attempt left over from a failure
+        return self.server.root_token(keys)
 
 
 def record_filter(folder: str) -> Callable[[str], bool]:

@@ -10,9 +10,8 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from functools import partial
 
-from ...common import approle
+from ...common.api_client import ANY_STATUS
 from ...common.backup_errors import BackupError
 from ...node_api import cluster
 from ...node_api.settings import Settings
@@ -92,7 +91,7 @@ class _Writer:
     def __init__(self, settings: Settings, login: Mapping[str, str]) -> None:
         self._settings = settings
         self._member, _ = cluster.active(settings)
-        self._token = approle.log_in(partial(cluster.ask, settings, self._member), login)
+        self._token = self._member.log_in(login)
         self._folders: dict[str, set[str]] = {}
         self._retries = _RETRIES
         self._retrying = threading.Lock()
@@ -135,9 +134,7 @@ class _Writer:
         try:
             if find_active:
                 self._member, _ = cluster.active(self._settings)
-            with cluster.request(
-                self._settings, self._member, method, path, body, token=self._token, accept=range(600)
-            ) as response:
+            with self._member.stream(method, path, body, token=self._token, accept=ANY_STATUS) as response:
                 return response.status, response.read()
         except BackupError as error:
             return 0, str(error).encode()

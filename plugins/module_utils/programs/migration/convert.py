@@ -60,7 +60,7 @@ def convert(
     if not_revoked := [token["accessor"] for token in roots if token["accessor"] in valid]:
         raise ServerError(f"The old root tokens with these accessors could not be revoked: {', '.join(not_revoked)}")
 
-    root_token = opening.encrypted_root_token(server, keys, new["root_key"])
+    root_token = server.root_token(keys, new["root_key"])
     body = {"secret_shares": len(new["share_keys"]), "secret_threshold": new["threshold"], "pgp_keys": new["share_keys"]}
     nonce = _rekey_result(session.request("POST", new["api"]["rekey_init"], body))["nonce"]
     responses = [session.request("POST", new["api"]["rekey_update"], {"key": key, "nonce": nonce}) for key in keys]

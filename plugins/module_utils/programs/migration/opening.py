@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import http.client
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -20,7 +19,6 @@ from ...snapshots.trial import temporary_server
 # 2.7.2 never becomes active with an entry that Vault 1.19 has written.
 PLUGINS = "core/plugin-catalog/"
 LEFT_OUT = (*snapshots.AUDIT, "sys/quotas", PLUGINS)
-_ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -76,20 +74,7 @@ def unseal(server: LocalServer, keys: Sequence[str]) -> Session:
             is_wrong = status == http.client.BAD_REQUEST or "failed to compute combined key" in reason
             raise (WrongKeysError if is_wrong else ServerError)(f"The server was not unsealed: {reason}")
     server.wait_until_active()
-    attempt = server.ask("PUT", _ATTEMPT, {})
-    encoded = _encoded_root_token(server, attempt, keys)
-    token = base64.b64decode(encoded + "=" * (-len(encoded) % 4))
-    return Session(server, bytes(one ^ other for one, other in zip(token, attempt["otp"].encode(), strict=True)).decode())
-
-
-def encrypted_root_token(server: LocalServer, keys: Sequence[str], pgp_key: str) -> str:
-    """Generate a root token encrypted to `pgp_key`. Both the key and the result are base64-encoded, not ASCII-armoured."""
-    return _encoded_root_token(server, server.ask("PUT", _ATTEMPT, {"pgp_key": pgp_key}), keys)
-
-
-def _encoded_root_token(server: LocalServer, attempt: Mapping[str, Any], keys: Sequence[str]) -> str:
-    responses = [server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key}) for key in keys]
-    return str(responses[-1]["encoded_token"])
+    return Session(server, server.root_token(keys))
 
 
 @contextmanager

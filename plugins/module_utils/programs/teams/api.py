@@ -11,19 +11,18 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ...common import approle, http_client
+from ...common import http_client
+from ...common.api_client import SUCCESS, ApiClient, Json, approle_credentials
 from ...common.file_types import exists
 
 _TIMEOUT = 20.0  # seconds to connect, and to wait for a response
-
-Json = dict[str, Any]
 
 
 class TeamError(Exception):
     """A job has failed. The message contains no secret."""
 
 
-class Api:
+class Api(ApiClient):
     """An API client for the first server that accepts its login. It never retries, because a timer reruns the program.
 
     Args:
@@ -41,10 +40,10 @@ class Api:
     now: datetime
 
     def __init__(self, directory: Path, servers: Sequence[Mapping[str, str]]) -> None:
-        ca_file, self._token = directory / "ca.crt", ""
+        ca_file = directory / "ca.crt"
         self._trusted = ssl.create_default_context(cafile=ca_file if exists(ca_file) else None)
         try:
-            login = approle.credentials(directory)
+            login = approle_credentials(directory)
         except OSError as error:
             raise TeamError(
                 f"Login failed: {error}. Run egi.secrets.deploy.teams with OIDC_AGENT_ACCOUNT or OIDC_ACCESS_TOKEN set."
@@ -53,7 +52,7 @@ class Api:
         for server in servers:
             self._server = server
             try:
-                self._token = approle.log_in(self._send, login)
+                self._token = self.log_in(login)
             except TeamError as error:
                 problems.append(str(error))
             else:
@@ -66,25 +65,25 @@ class Api:
         Raises:
             TeamError: the server refused the request, or did not respond.
         """
-        return self._send(method, path, body).get("data") or {}
+        missing = [http.client.NOT_FOUND] if method in ("GET", "LIST") else []
+        status, content = self.send(method, path, body, token=self._token, accept=(*SUCCESS, *missing))
+        if status in missing and content.get("errors"):
+            raise self._refusal(method, path, status, content)
+        return {} if status in missing else content.get("data") or {}
 
-    def _send(self, method: str, path: str, body: Mapping[str, Any] | None) -> Json:
+    def _connect(self) -> http_client.TlsConnection:
         url = urlsplit(self._server["url"])
-        name, address, listener = url.hostname or "", self._server.get("address", ""), self._server.get("listener")
-        connection = (
-            http_client.OwnServerConnection(name, listener, self._trusted, _TIMEOUT)
-            if listener
-            else http_client.TlsConnection(name, url.port, self._trusted, _TIMEOUT, address=address)
-        )
-        try:
-            with http_client.request(connection, method, http_client.api_path(path), body, token=self._token) as response:
-                content = http_client.json_object(response.read())
-            self.now = parsedate_to_datetime(response.headers["Date"])
-        except http_client.FAILURES as error:
-            raise TeamError(f"{self._server['url']} did not respond to {method} {path}: {error}.") from None
-        if response.status == http.client.NOT_FOUND and method in ("GET", "LIST") and not content.get("errors"):
-            return {}
-        if response.status not in (http.client.OK, http.client.NO_CONTENT):
-            reasons = http_client.reasons(content)
-            raise TeamError(f"{self._server['url']} refused {method} {path}: HTTP {response.status}, {reasons}.")
+        name, address = url.hostname or "", self._server.get("address", "")
+        if listener := self._server.get("listener"):
+            return http_client.OwnServerConnection(name, listener, self._trusted, _TIMEOUT)
+        return http_client.TlsConnection(name, url.port, self._trusted, _TIMEOUT, address=address)
+
+    def _content(self, response: http.client.HTTPResponse) -> Json:
+        content, self.now = super()._content(response), parsedate_to_datetime(response.headers["Date"])
         return content
+
+    def _no_response(self, method: str, path: str, error: Exception) -> Exception:
+        return TeamError(f"{self._server['url']} did not respond to {method} {path}: {error}.")
+
+    def _refusal(self, method: str, path: str, status: int, content: Json) -> Exception:
+        return TeamError(f"{self._server['url']} refused {method} {path}: HTTP {status}, {http_client.reasons(content)}.")

@@ -2,15 +2,17 @@
 
 import json
 import os
+import socket
 import ssl
 import threading
 from contextlib import contextmanager
+from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler
 from socketserver import TCPServer, UnixStreamServer
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.common import approle, commands, http_client
+from ansible_collections.egi.secrets.plugins.module_utils.common import api_client, commands, http_client
 from testkit.system_programs import need
 
 NAME = "node.invalid"
@@ -99,6 +101,39 @@ def test_a_malformed_response_is_a_failure(content):
         http_client.json_object(content)
 
 
+class Replaying(api_client.ApiClient):
+    """A client whose server has sent these bytes, and nothing after them."""
+
+    error = LookupError
+
+    def __init__(self, response):
+        self.response = response
+
+    def _connect(self):
+        connection = HTTPConnection(NAME)
+        connection.sock, self.server = socket.socketpair()
+        self.server.sendall(self.response)
+        self.server.shutdown(socket.SHUT_WR)
+        return connection
+
+
+@pytest.mark.parametrize(
+    ("response", "message"),
+    [
+        (b'HTTP/1.0 403 No\r\n\r\n{"errors": ["denied"]}', "refused a: HTTP 403, denied"),
+        (b"HTTP/1.0 307 Moved\r\nLocation: /v1/b\r\n\r\n", "refused a: HTTP 307, no reason given"),
+        (b"HTTP/1.0 200 OK\r\n\r\n[]", "did not answer a: the answer is not a JSON object"),
+        (b"", "did not answer a: Remote end closed connection without response"),
+    ],
+)
+def test_a_failed_api_request_names_its_cause_but_no_token_or_share(response, message):
+    client = Replaying(response)
+    with pytest.raises(LookupError) as raised:
+        client.ask("PUT", "a", {"key": "a share"}, token="a-token")
+    client.server.close()
+    assert str(raised.value) == f"The server {message}"
+
+
 def test_server_errors_are_joined_into_one_line():
     assert http_client.reasons({"errors": ["1 error:\n\t* denied\n\n", 2]}) == "1 error: * denied; 2"
     assert http_client.reasons(http_client.json_object(b"")) == "no reason given"
@@ -107,4 +142,4 @@ def test_server_errors_are_joined_into_one_line():
 def test_trailing_newlines_are_stripped_from_approle_credentials(tmp_path):
     (tmp_path / "role-id").write_text("r\n")
     (tmp_path / "secret-id").write_text("s\n")
-    assert approle.credentials(tmp_path) == {"role_id": "r", "secret_id": "s"}
+    assert api_client.approle_credentials(tmp_path) == {"role_id": "r", "secret_id": "s"}
