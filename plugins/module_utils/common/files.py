@@ -6,21 +6,25 @@ import json
 import os
 import re
 import threading
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
+
+from . import shapes
 
 
 class DamagedError(ValueError):
     """A file exists, but its content is invalid. The error message never quotes the content."""
 
 
-def read_json(path: Path, /, **fields: type | tuple[type, ...]) -> dict[str, Any]:
+def read_json(path: Path, error: Callable[[Path], Exception] | None = None, /, **fields: type[object]) -> dict[str, Any]:
     """Return the object in a file; empty only if the file is missing.
 
     Args:
         path: the file.
-        fields: the fields that it must have, and their types.
+        error: makes the caller's own error, which replaces DamagedError.
+        fields: the fields that it must have, and their types: see `shapes.parse`.
 
     Raises:
         DamagedError: the file has no JSON object with these fields, or the object is empty.
@@ -28,12 +32,14 @@ def read_json(path: Path, /, **fields: type | tuple[type, ...]) -> dict[str, Any
     """
     try:
         content = json.loads(path.read_text(encoding="utf-8"))
+        for key, shape in fields.items():
+            shapes.parse(shape, content[key])
     except FileNotFoundError:
         return {}
-    except (ValueError, RecursionError):
+    except (ValueError, RecursionError, KeyError, TypeError):
         content = None
-    if not (content and isinstance(content, dict) and all(isinstance(content.get(k), kind) for k, kind in fields.items())):
-        raise DamagedError(f"{path} is damaged")
+    if not (content and isinstance(content, dict)):
+        raise error(path) if error else DamagedError(f"{path} is damaged")
     return content
 
 

@@ -111,7 +111,7 @@ class Record:
 def local_copy() -> Record:
     """Return this node's copy of the record, for messages only: it is empty if the copy is unreadable or outdated."""
     try:
-        copy = files.read_json(COPY, record=str, time=(int, float))
+        copy = files.read_json(COPY, record=str, time=float)
     except (OSError, files.DamagedError):
         return Record()
     return Record.from_text(copy["record"]) if copy and abs(time.time() - copy["time"]) < COPY_VALID else Record()

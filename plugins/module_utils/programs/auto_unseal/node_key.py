@@ -19,7 +19,7 @@ from typing import Any
 
 from ...common import files
 from ...common.file_types import exists
-from . import commands, stored
+from . import commands
 from .errors import DamagedError, UnsealError
 from .settings import Settings
 
@@ -56,7 +56,7 @@ def read(path: Path) -> NodeKey | None:
     Raises:
         UnsealError: it is damaged, or a later release has written it.
     """
-    content = stored.read_json(path, format=int)
+    content = files.read_json(path, DamagedError, format=int)
     if content and content.get("format") != FORMAT:
         raise UnsealError(f"{path} has the format {content.get('format')}. Use the release that wrote it.")
     if not content:

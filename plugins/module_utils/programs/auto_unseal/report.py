@@ -7,7 +7,7 @@ import time
 from contextlib import suppress
 
 from ...common import files, metrics
-from . import hold, node_key, peers, server, shares, stored
+from . import hold, node_key, peers, server, shares
 from .errors import DamagedError, UnsealError
 from .settings import Settings
 
@@ -24,11 +24,8 @@ def count_unseal(settings: Settings, now: float) -> None:
 
 
 def _recent_unseals(settings: Settings, now: float) -> list[float]:
-    file = settings.state / "unseals.json"
-    try:
-        return [when for when in stored.read_json(file, times=list).get("times", []) if abs(now - when) < _HOUR]
-    except TypeError:
-        raise DamagedError(file) from None
+    counter = files.read_json(settings.state / "unseals.json", DamagedError, times=list[float])
+    return [when for when in counter.get("times", []) if abs(now - when) < _HOUR]
 
 
 def write_obstacle(settings: Settings, obstacle: str) -> None:

@@ -10,7 +10,7 @@ import json
 import time
 
 from ...common import files
-from . import server, stored
+from . import server
 from .errors import DamagedError
 from .settings import Settings
 
@@ -42,7 +42,7 @@ def is_member(settings: Settings, member: str, uptime: float) -> bool | None:
 
     file = settings.state / "raft.json"
     try:
-        roster = stored.read_json(file, time=(int, float), members=list)
+        roster = files.read_json(file, DamagedError, time=float, members=list[object])
     except DamagedError:
         if is_recent(file.stat().st_mtime):
             raise

@@ -14,8 +14,8 @@ from contextlib import suppress
 from ...common import commands, files
 from ...common.file_types import exists
 from ...node import missing_key
-from . import hold, stored
-from .errors import UnsealError
+from . import hold
+from .errors import DamagedError, UnsealError
 from .settings import Settings
 
 log = logging.getLogger(__name__)
@@ -75,7 +75,7 @@ def _record_seal(settings: Settings, pid: int) -> bool:
     The line stays in the journal of a process that operators unseal. It must not explain a later seal by a person.
     """
     file, now = settings.runtime / "self-seal.json", time.monotonic()
-    last = stored.read_json(file, pid=int, time=float)
+    last = files.read_json(file, DamagedError, pid=int, time=float)
     files.write(file, json.dumps({"pid": pid, "time": now}))
     return bool(last) and (last["pid"] == pid or now - last["time"] < _REPEAT_WINDOW)
 

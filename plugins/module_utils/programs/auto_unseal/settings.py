@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from ...common import files
 from .errors import DamagedError, UnsealError
-from .stored import read_json
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ class Settings:
         Raises:
             DamagedError: the record is damaged.
         """
-        record = read_json(self.recovery, time=str)
+        record = files.read_json(self.recovery, DamagedError, time=str)
         if record and not record["time"][:4].isdecimal():
             raise DamagedError(self.recovery)
         return str(record.get("time", ""))

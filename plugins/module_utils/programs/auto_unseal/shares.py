@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from . import stored
+from ...common import files
 from .errors import DamagedError
 
 
@@ -17,7 +17,7 @@ def read(path: Path, fingerprint: str, numbers: tuple[int, int] | None = None) -
         DamagedError: the bundle is damaged.
     """
     try:
-        return own(stored.read_json(path), fingerprint, numbers)
+        return own(files.read_json(path, DamagedError), fingerprint, numbers)
     except (KeyError, TypeError, AttributeError):
         raise DamagedError(path) from None
 

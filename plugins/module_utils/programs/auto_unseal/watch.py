@@ -15,7 +15,7 @@ from contextlib import suppress
 from ...common import files
 from ...common.file_types import exists
 from ...node import damage
-from . import hold, node_key, peers, remote_hold, report, self_seal, server, shares, stored
+from . import hold, node_key, peers, remote_hold, report, self_seal, server, shares
 from .errors import DamagedError, UnsealError
 from .server import SealStatus
 from .settings import Settings
@@ -176,4 +176,4 @@ class Watch:
 
 def _unsealed_pid(settings: Settings) -> object:
     """Return the PID of the last server seen unsealed. It is remembered if auto-unseal restarts, but not after a reboot."""
-    return stored.read_json(settings.runtime / "unsealed.json", pid=int).get("pid")
+    return files.read_json(settings.runtime / "unsealed.json", DamagedError, pid=int).get("pid")

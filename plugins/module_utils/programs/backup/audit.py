@@ -79,7 +79,7 @@ def load(storage: Path, sender: str) -> dict[str, Any]:
         DamagedError: the file is damaged.
         OSError: it cannot be read.
     """
-    return files.read_json(_record_file(storage, sender), first=dict, last=dict)
+    return files.read_json(_record_file(storage, sender), first=dict[str, object], last=dict[str, object])
 
 
 def sender_key(directory: Path, sender: str) -> str:

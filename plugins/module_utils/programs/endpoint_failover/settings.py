@@ -7,16 +7,18 @@ import ipaddress
 import itertools
 import json
 import math
-import typing
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 from urllib.parse import parse_qs, urlsplit
 
+from ...common import shapes
 from .errors import SettingsError
 
 MAX_PORT = 65535
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -276,13 +278,13 @@ def load(path: Path) -> Settings:
     return parse(content)
 
 
-def parse(content: Any) -> Settings:  # noqa: ANN401  # any JSON
+def parse(content: object) -> Settings:
     """Return the settings from a JSON object.
 
     Raises:
         SettingsError: they are not valid.
     """
-    settings: Settings = _read(Settings, content, "")
+    settings = _read(Settings, content)
     messages = problems(settings)
     if messages:
         raise SettingsError("\n".join(messages))
@@ -295,7 +297,7 @@ def parse_name(content: Mapping[str, Any]) -> Name:
     Raises:
         SettingsError: it is not valid.
     """
-    name: Name = _read(Name, content, "")
+    name = _read(Name, content)
     if messages := _name_problems(name, name.candidates):
         raise SettingsError("\n".join(messages))
     return name
@@ -391,39 +393,11 @@ def _name_problems(name: Name, sites: Collection[str]) -> list[str]:
     return messages
 
 
-def _read(kind: Any, value: Any, where: str) -> Any:  # noqa: ANN401  # any type of a setting
-    """Convert a JSON value to the type of its setting. `where` is its key path in the file, for error messages."""
-    origin, arguments = typing.get_origin(kind), typing.get_args(kind)
-    if dataclasses.is_dataclass(kind) or origin is Mapping:
-        if not isinstance(value, dict):
-            raise SettingsError(f"{where or 'The file'} is of type {type(value).__name__}, and must be an object.")
-        if origin is Mapping:
-            return {key: _read(arguments[1], item, f"{where}.{key}") for key, item in value.items()}
-        return _read_object(kind, value, f"{where}." if where else "")
-    if origin is tuple:
-        if not isinstance(value, list):
-            raise SettingsError(f"{where} is {value!r}, and must be a list.")
-        return tuple(_read(arguments[0], item, f"{where}[{number}]") for number, item in enumerate(value))
-    accepted: Any = {float: (int, float), Path: str}.get(kind, kind)
-    if not isinstance(value, accepted) or isinstance(value, bool):
-        raise SettingsError(f"{where} is {value!r}, and must be of type {kind.__name__}.")
-    return kind(value)
-
-
-def _read_object(kind: Any, content: Mapping[str, Any], prefix: str) -> Any:  # noqa: ANN401
-    """Build a dataclass from a JSON object, using the dataclass's defaults for missing keys."""
-    types, unread, values = typing.get_type_hints(kind), dict(content), {}
-    for setting in dataclasses.fields(kind):
-        key = setting.metadata.get("key", setting.name)
-        required = setting.default is dataclasses.MISSING and setting.default_factory is dataclasses.MISSING
-        if required and unread.get(key, "") == "":
-            raise SettingsError(f"{prefix}{key} is missing or empty.")
-        if key in unread:
-            values[setting.name] = _read(types[setting.name], unread.pop(key), f"{prefix}{key}")
-    if unread:
-        unknown = ", ".join(prefix + key for key in sorted(unread))
-        raise SettingsError(f"Unknown settings: {unknown}. Correct the spelling, or remove them.")
-    return kind(**values)
+def _read(shape: type[T], content: object) -> T:
+    try:
+        return shapes.parse(shape, content)
+    except shapes.ShapeError as error:
+        raise SettingsError(str(error)) from None
 
 
 def _is_ipv4(text: str) -> bool:
