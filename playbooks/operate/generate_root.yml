@@ -40,10 +40,29 @@
         name: vault_cluster
         tasks_from: start-root-attempt
 
+    - name: Resolve the address of the active node
+      ansible.builtin.import_role:
+        name: delegation
+      vars:
+        delegation_targets: ["{{ __vault_cluster_view.active }}"]
+
+    # Too few shares is not an error.
     - name: Submit your shares
+      egi.secrets.generate_root:
+        operator: "{{ vault_cluster_root_for }}"
+        records: ["{{ vault_cluster_root_attempt.record }}"]
+        now: "{{ hostvars[__vault_cluster_view.active].vault_cluster_member.root.now }}"
+        bundle: "{{ vault_cluster_init.bundle }}"
+      delegate_to: "{{ __vault_cluster_view.active }}"
+      run_once: true
+      register: vault_cluster_root_attempt
+
+    - name: Record the progress on each node
       ansible.builtin.import_role:
         name: vault_cluster
-        tasks_from: submit-root-shares
+        tasks_from: write-root-record
+      vars:
+        vault_cluster_root_record: "{{ vault_cluster_root_attempt.record | default('') }}"
 
     - name: Replace the root token by one that expires
       egi.secrets.root_token:
@@ -62,13 +81,6 @@
       vars:
         vault_cluster_root_record: "{{ vault_cluster_root_token.record | default('') }}"
       when: vault_cluster_root_token.record is defined
-
-    - name: Report what to do next
-      ansible.builtin.debug:
-        msg: >-
-          {{ vault_cluster_root_attempt.messages | default([])
-             + (vault_cluster_root_token.messages | default([vault_cluster_root_attempt.missing | default('')])) }}
-      run_once: true
 
     - name: End the run
       egi.secrets.end_run:

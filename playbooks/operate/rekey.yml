@@ -58,10 +58,25 @@
             rolespec_validate: false
           vars: { __vault_cluster_checkout: recorded }
 
-        - name: Compare the unseal bundles, and check that a node can do the rekey
+        - name: Copy the newest unseal bundle to the controller and all nodes
           ansible.builtin.import_role:
             name: vault_cluster
-            tasks_from: rekey-prepare
+            tasks_from: compare-bundles
+            rolespec_validate: false
+          vars: { __vault_cluster_in_rekey: true }
+
+        - name: Find the nodes that may do a rekey
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rekey-nodes
+
+        # The step `begin` checks this too, but only after auto-unseal is installed and a backup is taken.
+        - name: Check that a node can do the rekey without a restart
+          egi.secrets.rekey:
+            anew: "{{ vault_cluster_rekey_anew | egi.secrets.boolean }}"
+            step: check
+            safe_nodes: "{{ __vault_cluster_safe_nodes }}"
+          run_once: true
 
         # The rekey begins with a backup, which a stolen key must not decrypt.
         - name: Stop encrypting backups to former operators

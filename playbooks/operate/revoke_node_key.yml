@@ -16,7 +16,6 @@
   become: true
   vars:
     nodes: "{{ groups['vault'] + groups['spare'] | default([]) }}"
-    revocation: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.node_revocation(node) }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -44,31 +43,7 @@
         auto_unseal_node: "{{ hostvars[node].vault_node_id }}"
       when: reachability_contact is reachable
 
-    - name: Check that every other member was reached
-      ansible.builtin.assert:
-        that: revocation.missed | length == 0
-        fail_msg: >-
-          The key of {{ node }} is NOT revoked at {{ revocation.missed | join(', ') }}, which can still decrypt it. Run this again, without
-          --limit, as soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
-          Be ready to unseal the other nodes manually, because without the tang keys of {{ node }} they may not unseal themselves.
-        quiet: true
+    - name: Check that every other member was reached, and print the next steps
+      egi.secrets.validate:
+        what: [auto_unseal.revocation]
       run_once: true
-
-    - name: Check that the nodes have auto-unseal
-      ansible.builtin.assert:
-        that: revocation.has_run
-        fail_msg: No member has auto-unseal, so no disk has a key. Nothing was changed.
-        quiet: true
-      run_once: true
-      when: not ansible_check_mode
-
-    - name: Print the next steps
-      ansible.builtin.debug:
-        msg: >-
-          No member can decrypt the key of {{ node }} any more.
-          {{ 'NOT FINISHED: ' ~ node ~ ' was not reached, so its tang still has the stolen keys. When it is back, run this again before the
-          rekey. If it is lost, run egi.secrets.operate.replace_site instead.'
-          if revocation.node_missed else '' }}
-          Then run egi.secrets.operate.rekey, which gives {{ node }} a new key, and replaces all shares.
-      run_once: true
-      when: not ansible_check_mode

@@ -67,36 +67,7 @@
         tasks_from: read-old-access
       when: migration_until | default('') | string | length > 0
 
-    - name: Combine the results of all hosts
+    - name: Print the status, or write it to a file
       ansible.builtin.import_role:
         name: vault_cluster
-        tasks_from: combine-reports
-
-    - name: Write the status to a file, for scripts
-      ansible.builtin.copy:
-        content: "{{ vault_cluster_status.json }}"
-        dest: "{{ vault_cluster_status_file }}"
-        mode: "0600"
-      delegate_to: localhost
-      run_once: true
-      become: false
-      check_mode: false
-      changed_when: false  # this file is not part of the service
-      diff: false
-      vars:
-        ansible_connection: local
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
-      when: output == 'json'
-
-    - name: Print the status
-      egi.secrets.show:
-        msg: "{{ 'See ' ~ vault_cluster_status_file ~ '.' if output == 'json' else vault_cluster_status.screen }}"
-      run_once: true
-
-    - name: Fail if the status has problems
-      ansible.builtin.fail:
-        msg: >-
-          {{ vault_cluster_status.todo | join('\n') if output == 'json'
-             else 'Problems: ' ~ vault_cluster_status.todo | length ~ '. See "To do" above.' }}
-      run_once: true
-      when: vault_cluster_status.todo | length > 0
+        tasks_from: show-status

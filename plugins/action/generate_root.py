@@ -7,6 +7,7 @@ passes them directly to the SSH connection.
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
     BundleOptions,
@@ -28,7 +29,7 @@ class ActionModule(Operation[Options]):
     """Generate a root token with key shares.
 
     Decrypts the operator's shares in memory on the controller. `root_attempt` then submits them on the active node. They are
-    sent through standard input, which requires SSH pipelining. It does not fail if more shares are needed. `missing` says
+    sent through standard input, which requires SSH pipelining. It does not fail if more shares are needed, but says
     how many are missing and who holds them. Delegate it to the active node.
     """
 
@@ -36,20 +37,14 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
-        product = product_named(options.product)
+        server = root_shares.module_options(product_named(options.product)) | {"operator": options.operator}
 
         def run_on_node(attempt: dict[str, Any]) -> dict[str, Any]:
-            server = {
-                "socket": product.paths["socket"],
-                "attempt_path": product.api["generate_root_attempt"],
-                "update_path": product.api["generate_root_update"],
-                "operator": options.operator,
-            }
             response = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
             return {name: response[name] for name in _RESULT_KEYS if name in response}
 
         bundle = options.read_bundle(self.variables, prefer_option=self.check_mode)
-        return root_shares.continue_attempt(
+        result = root_shares.continue_attempt(
             bundle,
             options.share_holders(),
             run_on_node,
@@ -59,3 +54,9 @@ class ActionModule(Operation[Options]):
             gnupg_homes=options.gnupg_homes,
             check_mode=self.check_mode,
         )
+        if "record" in result:
+            for message in result["messages"]:
+                terminal.say(message)
+            if options.gnupg_homes:  # without keyrings, this call only starts the attempt, and another one follows
+                terminal.conclude(result["missing"])
+        return result

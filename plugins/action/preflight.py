@@ -8,11 +8,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options impor
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, OperatorOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import preflight
 
+_NO_CLUSTER = "None of the nodes is initialised, so there is no cluster yet. Run egi.secrets.site first."
+
 
 class Options(ClusterOptions, OperatorOptions):
     key_min_days: float = option(variable="vault_cluster_key_min_days", default=90.0)
     # Seconds that the clocks of two members may differ.
     max_clock_offset: float = option(variable="vault_cluster_max_clock_offset", default=1.0)
+    require_cluster: bool = False  # Fail if no node is initialised.
 
 
 class ActionModule(Operation[Options]):
@@ -44,4 +47,6 @@ class ActionModule(Operation[Options]):
         }
         if report.failures:
             return {**result, "failed": True, "msg": "\n".join(report.failures), "failures": report.failures}
+        if options.require_cluster and not report.initialized:
+            return {**result, "failed": True, "msg": _NO_CLUSTER}
         return result

@@ -4,6 +4,7 @@ from typing import Any, Literal, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
@@ -39,6 +40,7 @@ class Options(ClusterOptions, KeyOptions, OperatorOptions, AutoUnsealOptions, Lo
     # The entry point `rekey-step` of the role `vault_cluster` finds them.
     safe_nodes: list[str]
     anew: bool = False  # Generate new shares even if the bundle matches the declaration.
+    quiet: bool = False  # Do not print the messages.
 
 
 class ActionModule(Operation[Options]):
@@ -91,6 +93,8 @@ class ActionModule(Operation[Options]):
                 True,
                 ["The nodes would get auto-unseal keys, and new shares would be generated."],
             )
+        if not options.quiet:
+            terminal.conclude("\n".join(outcome.messages))
         return ({"failed": True, "msg": outcome.problem} if outcome.problem else {}) | {
             "changed": outcome.changed,
             "bundle": outcome.bundle.render(),

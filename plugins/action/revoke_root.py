@@ -3,6 +3,7 @@
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
     BundleOptions,
@@ -36,6 +37,7 @@ class ActionModule(Operation[Options]):
         outcome = root_token.revoke(
             options.connect(), bundle, options.bundle_file, options.gnupg_homes, check_mode=self.check_mode
         )
+        terminal.conclude("\n".join(outcome.messages))
         before = {"root_token": "valid" if outcome.changed else "revoked"}
         return {
             "changed": outcome.changed,

@@ -6,6 +6,7 @@ from typing import Any, Literal, override
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_file
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
@@ -35,6 +36,7 @@ class ActionModule(Operation[Options]):
     @override
     def operate(self, options: Options) -> dict[str, Any]:
         outcome = self._outcome(options)
+        terminal.conclude("\n".join(outcome.messages))
         record = outcome.record.render() if outcome.record else ""
         return {"changed": outcome.changed, "record": record, "messages": outcome.messages}
 

@@ -3,6 +3,7 @@
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
     ClusterOptions,
@@ -40,25 +41,35 @@ class ActionModule(Operation[Options]):
         leader, _ = active_node(apis)
         with session.as_operator(options.login, leader) as server:
 
-            def key() -> dict[str, Any]:
+            def key() -> key_rotation.Key:
                 status = server.read("sys/key-status") or {}
-                return {name: status.get(name) for name in ("term", "install_time", "encryptions")}
+                return key_rotation.Key(
+                    term=int(status.get("term") or 0),
+                    install_time=status.get("install_time"),
+                    encryptions=status.get("encryptions"),
+                )
 
             before = key()
-            term = int(before["term"] or 0) + 1
+            term = before["term"] + 1
             rotation = key_rotation.rotate(server, apis, paths["rotate"], term, check_mode=self.check_mode)
-            after = {**before, "term": term} if self.check_mode else key()
+            after: key_rotation.Key = {**before, "term": term} if self.check_mode else key()
             settings = server.read(paths["rotate_config"]) or {}
         for node in rotation.missed:
             self.warn(
                 f"{node} {'would miss' if self.check_mode else 'has missed'} the rotation, and cannot become active until "
                 f"it is restarted. When it is back and unsealed, {_UPGRADE_HINT if rotation.recorded else _RESTART_HINT}"
             )
+        automatic = key_rotation.Automatic(
+            enabled=bool(settings.get("enabled")),
+            max_operations=settings.get("max_operations"),
+            interval=settings.get("interval"),
+        )
+        terminal.conclude(key_rotation.report(before, after, automatic, check_mode=self.check_mode))
         return {
             "changed": True,
             "missed": rotation.missed,
             "before": before,
             "after": after,
-            "automatic": {name: settings.get(name) for name in ("enabled", "max_operations", "interval")},
+            "automatic": automatic,
             "diff": diff(before, after, "encryption key"),
         }

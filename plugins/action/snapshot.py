@@ -3,6 +3,7 @@
 from pathlib import Path
 from typing import Any, override
 
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
@@ -14,6 +15,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.operator_shares import OperatorShares
 from ansible_collections.egi.secrets.plugins.plugin_utils.recovery import snapshot
+
+_NOT_OPENED = "but not unsealed, which is normal: that needs the shares of more operators"
 
 
 class Options(ClusterOptions, KeyOptions, LoginOptions):
@@ -45,6 +48,10 @@ class ActionModule(Operation[Options]):
                 cluster_id,
             )
             taken = draft.keep(max(options.keep, 1))
+        terminal.say(
+            f"{taken.path}: {taken.size} bytes, up to Raft entry {taken.index}. It was restored to a temporary server "
+            f"{'and unsealed there' if proof.opened else _NOT_OPENED} ({proof.seconds} s)."
+        )
         return {
             "changed": True,
             "path": str(taken.path),

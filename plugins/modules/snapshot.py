@@ -12,7 +12,7 @@ description:
   - Takes a snapshot from the active node, and stores it on the controller with mode 0600. The task then restores it to a
     temporary server on the controller's loopback interface, and always removes that server afterwards. If enough shares can
     be decrypted, it also unseals the temporary server, and verifies that it is the same cluster.
-  - A snapshot that fails this test is deleted, and the older snapshots are kept.
+  - It prints the file name and the result. A snapshot that fails this test is deleted, and the older snapshots are kept.
   - The server encrypts its snapshots, so reading one requires a threshold of unseal key shares.
 options:
   binary: {description: The server's binary on the controller., type: path, required: true}

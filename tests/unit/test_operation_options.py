@@ -53,7 +53,8 @@ def test_the_health_gate_takes_the_tolerance_from_its_variable_unless_the_task_s
 
 def test_the_status_reports_the_newest_tested_snapshot(tmp_path):
     def snapshot(directory):
-        return json.loads(run("status", vault_cluster_snapshot_dir=str(directory))["json"])["snapshot"]
+        run("status", {"json_file": f"{tmp_path}/status.json"}, vault_cluster_snapshot_dir=str(directory))
+        return json.loads((tmp_path / "status.json").read_text())["snapshot"]
 
     for name, age in {"old.snap": 900, "new.snap": 600, ".untested.snap": 0, "other.txt": 0}.items():
         (tmp_path / name).touch()

@@ -172,7 +172,7 @@ def test_without_pipelining_no_share_is_sent(lab: Lab, monkeypatch: pytest.Monke
 KILLED_BEFORE = [
     "Write or remove the root token record on the node",
     "Replace the root token by one that expires",
-    "Report what to do next",
+    "End the run",
 ]
 
 

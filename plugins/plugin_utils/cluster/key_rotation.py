@@ -4,6 +4,7 @@ import time
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from typing import TypedDict
 
 from ...module_utils.errors import RefusedError
 from ...module_utils.node.takeover_record import Position, Record
@@ -30,6 +31,35 @@ class Rotation:
 
     missed: Sequence[str]
     recorded: bool = True
+
+
+class Key(TypedDict):
+    """An encryption key, as sys/key-status describes it."""
+
+    term: int
+    install_time: str | None
+    encryptions: int | None
+
+
+class Automatic(TypedDict):
+    """When the server rotates the key by itself."""
+
+    enabled: bool
+    max_operations: int | None
+    interval: str | int | None  # a Go duration. Zero or empty: the age of the key does not matter
+
+
+def report(before: Key, after: Key, automatic: Automatic, *, check_mode: bool) -> str:
+    """Return the result of a rotation for the operator."""
+    schedule = "does not rotate the key automatically"
+    if automatic["enabled"]:
+        schedule = f"rotates the key automatically after {automatic['max_operations']} operations"
+        schedule += f" or {automatic['interval']}" if automatic["interval"] else ""
+    return (
+        f"Encryption key {before['term']} of {before['install_time']} was used {before['encryptions']} times. New data "
+        f"{'would be' if check_mode else 'is now'} encrypted with key {after['term']}. Stored data stays readable, and no "
+        f"share changes.\nThe server {schedule}."
+    )
 
 
 def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode: bool) -> Rotation:

@@ -13,6 +13,7 @@ from typing import Any
 from ...module_utils.errors import CeremonyError, PgpError
 from ...module_utils.node.root_attempt import shares_to_submit
 from ...module_utils.node.root_record import DISCARD, PLAYBOOK, Record, format_time, newest
+from ...module_utils.products import Product
 from .bundle import Bundle, shares_of
 from .pgp import VERSION_5_PROBLEM, Keyrings, PublicKey, load_public_key
 from .preflight import Operator
@@ -217,3 +218,31 @@ def missing_message(bundle: Bundle, record: Record, declared: Collection[str] = 
         f"{progress} and needs {missing} more: {' or '.join(others)} can supply one by running {command}. {record.operator} "
         "must run it last, because only their key decrypts the token."
     )
+
+
+def cancel_message(*, cancelled: bool, discarded: bool, recorded: bool, check_mode: bool) -> str:
+    """Return the end of the result of discard_root.
+
+    Args:
+        cancelled: the server had an attempt in progress.
+        discarded: the run has found a token or a record to discard, and has reported that.
+        recorded: the nodes keep a record of a token that may be valid.
+        check_mode: nothing was changed.
+    """
+    if cancelled:
+        return f"The attempt in progress {'would be' if check_mode else 'is'} cancelled."
+    if recorded and not check_mode:
+        return (
+            "There was nothing to cancel. But an interrupted run may have left a valid root token that nobody has. The "
+            f"nodes record this. To revoke the token, run {PLAYBOOK}, then {DISCARD}."
+        )
+    return "" if discarded else "The nodes have no record of a generated root token, and no attempt is in progress."
+
+
+def module_options(product: Product) -> dict[str, str]:
+    """Return the options with which the module root_attempt reaches the server."""
+    return {
+        "socket": product.paths["socket"],
+        "attempt_path": product.api["generate_root_attempt"],
+        "update_path": product.api["generate_root_update"],
+    }

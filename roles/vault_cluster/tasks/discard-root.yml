@@ -6,14 +6,11 @@
     delegation_targets: ["{{ __vault_cluster_view.active }}"]
 
 - name: Cancel the root token generation in progress
-  egi.secrets.root_attempt:
-    socket: "{{ __vault_cluster_profile.paths.socket }}"
-    attempt_path: "{{ __vault_cluster_profile.api.generate_root_attempt }}"
-    update_path: "{{ __vault_cluster_profile.api.generate_root_update }}"
-    cancel: true
+  egi.secrets.cancel_root_attempt:
+    discarded: "{{ vault_cluster_root_token.changed | default(false) }}"
+    record: "{{ vault_cluster_root_token.record | default('') }}"
   delegate_to: "{{ __vault_cluster_view.active }}"
   run_once: true
-  register: __vault_cluster_cancelled
 
 - name: Write or remove the root token record on each node
   ansible.builtin.import_tasks: write-root-record.yml
@@ -30,11 +27,3 @@
   vars:
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-
-- name: Report what was done
-  ansible.builtin.debug:
-    msg: >-
-      {{ vault_cluster_root_token.messages | default([])
-         + ([__vault_cluster_root_cancelled] if __vault_cluster_cancelled is changed
-            else [__vault_cluster_root_recorded_message] if __vault_cluster_root_recorded else []) }}
-  run_once: true

@@ -1,15 +1,9 @@
 ---
 - name: Check the nodes
   egi.secrets.preflight:
+    require_cluster: true
   run_once: true
   register: vault_cluster_preflight
-
-- name: Require an initialised cluster
-  ansible.builtin.assert:
-    that: vault_cluster_preflight.initialized
-    fail_msg: None of the nodes is initialised, so there can be no root token. Run egi.secrets.site first.
-    quiet: true
-  run_once: true
 
 - name: Read the state of each node
   ansible.builtin.import_tasks: read-member-state.yml

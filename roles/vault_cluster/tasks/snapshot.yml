@@ -9,13 +9,3 @@
     keep: "{{ vault_cluster_snapshots_kept }}"
   run_once: true
   register: vault_cluster_snapshot
-
-- name: Show the result of the test
-  ansible.builtin.debug:
-    msg: >-
-      {{ vault_cluster_snapshot.path }}: {{ vault_cluster_snapshot.size }} bytes, up to Raft entry {{ vault_cluster_snapshot.index }}.
-      It was restored to a temporary server {{ 'and unsealed there' if vault_cluster_snapshot.opened
-      else 'but not unsealed, which is normal: that needs the shares of more operators' }}
-      ({{ vault_cluster_snapshot.seconds }} s).
-  run_once: true
-  when: not ansible_check_mode

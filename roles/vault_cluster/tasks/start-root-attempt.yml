@@ -20,12 +20,6 @@
   run_once: true
   register: vault_cluster_root_attempt
 
-- name: Report problems with the previous attempt
-  ansible.builtin.debug:
-    msg: "{{ vault_cluster_root_attempt.messages }}"
-  run_once: true
-  when: vault_cluster_root_attempt.messages | default([]) | length > 0
-
 - name: Write the root token record to each node
   ansible.builtin.import_tasks: write-root-record.yml
   vars:

@@ -20,13 +20,7 @@
   ansible.builtin.include_tasks: end-restore.yml
   when: __vault_cluster_has_abandoned_restore and __vault_cluster_view.shares_complete
 
-- name: Report that the cluster is complete
-  ansible.builtin.debug:
-    msg: >-
-      {{ 'These nodes are unsealed: ' ~ ansible_play_hosts | join(', ') ~ '.' if __vault_cluster_view.absent
-         else 'All nodes are unsealed, and every member is a healthy voter.' }}
-  run_once: true
-  when: __vault_cluster_view.shares_complete
-
-- name: Print the next step of the first key ceremony
+- name: Print the result and the next step
   ansible.builtin.import_tasks: next-step.yml
+  vars:
+    __vault_cluster_reports_unseal: true

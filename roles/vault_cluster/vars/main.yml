@@ -17,13 +17,6 @@ __vault_cluster_unsettled: "{{ not __vault_cluster_view.settled or __vault_clust
 # Valid only until the node's copy is written for the first time after read-member-state.yml.
 __vault_cluster_copy_is_current: "{{ vault_cluster_member.bundle_protected and vault_cluster_member.bundle == vault_cluster_init.bundle }}"
 
-# Root tokens from key shares.
-__vault_cluster_root_cancelled: The attempt in progress {{ 'would be' if ansible_check_mode else 'is' }} cancelled.
-__vault_cluster_root_recorded: "{{ vault_cluster_root_token.record | default('') | length > 0 and not ansible_check_mode }}"
-__vault_cluster_root_recorded_message: >-
-  There was nothing to cancel. But an interrupted run may have left a valid root token that nobody has. The nodes record this. To revoke
-  the token, run egi.secrets.operate.generate_root, then egi.secrets.operate.discard_root.
-
 # See plugins/module_utils/node/restore_marker.py.
 __vault_cluster_restore_ids: "{{ vault_server_state.restore_ids | default({}, true) }}"
 __vault_cluster_has_restore: >-
@@ -44,12 +37,6 @@ __vault_cluster_people: >-
 # For show_status.yml. Reading the configuration needs a login and an active node.
 vault_cluster_can_ask: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.has_active_node and lookup('egi.secrets.has_login') }}"
 
-# Messages at the end of each run.
-__vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default('') == 'valid' }}"
-__vault_cluster_root_message: >-
-  The first root token is still valid. It is in the unseal bundle, encrypted to {{ vault_cluster_init.root_token.operator }}, who must
-  run egi.secrets.site with an access token. That run creates the operators' logins and revokes the token.
-
 # Only a server with this file may do a rekey. systemd deletes the directory when the server stops.
 __vault_cluster_start_mark: "{{ __vault_cluster_profile.paths.runtime_dir }}/started-with-data"
 __vault_cluster_drop_ins: /etc/systemd/system/{{ __vault_cluster_profile.unit }}.d
@@ -64,13 +51,3 @@ __vault_cluster_backup_hosts: >-
 # The file with the shares that a rekey replaced, beside the unseal bundle.
 __vault_cluster_retired: >-
   {{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.retired-{{ (vault_cluster_init.retired | from_json).bundle_id[:12] }}.json
-
-# Messages about the rotation of the encryption key.
-__vault_cluster_rotation: >-
-  Encryption key {{ vault_cluster_rotated.before.term }} of {{ vault_cluster_rotated.before.install_time }} was used
-  {{ vault_cluster_rotated.before.encryptions }} times. New data {{ 'would be' if ansible_check_mode else 'is now' }} encrypted with key
-  {{ vault_cluster_rotated.after.term }}. Stored data stays readable, and no share changes.
-__vault_cluster_automatic: >-
-  The server {{ 'rotates the key automatically after ' ~ vault_cluster_rotated.automatic.max_operations ~ ' operations'
-  ~ (' or ' ~ vault_cluster_rotated.automatic.interval if vault_cluster_rotated.automatic.interval else '')
-  if vault_cluster_rotated.automatic.enabled else 'does not rotate the key automatically' }}.

@@ -34,6 +34,7 @@ def states(nodes: list[dict[str, object]]) -> dict[str, tuple[object, object]]:
 def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
     preflight = ceremony.preflight().succeeded()
     assert preflight["initialized"] is False
+    assert "there is no cluster yet. Run egi.secrets.site" in ceremony.preflight(require_cluster=True).refused()
     predicted = ceremony.init(check_mode=True).succeeded()
     assert (predicted["changed"], predicted["bundle"], ceremony.bundle_file.exists()) == (True, "", False)
 

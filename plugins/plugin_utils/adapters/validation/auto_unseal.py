@@ -1,11 +1,14 @@
-"""Checks the settings of auto-unseal. The action ceremony_settings checks that its risk is accepted."""
+"""Checks the settings of auto-unseal, and the revocation of a node's key."""
 
 import re
 from collections.abc import Iterator
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import results_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
+from ansible_collections.egi.secrets.plugins.plugin_utils.keys import node_revocation
 
 _DEFAULT_PORT = 8210  # the variables of other hosts lack the role's defaults
 _NODE_EXPORTER_PORT = 9100
@@ -17,6 +20,21 @@ def check_settings(task: Operation) -> Findings:
     """Check the settings of the task's host, and that the other members have the same."""
     problems = [*_member_problems(task), *_host_problems(task)]
     return Findings([*problems, "See docs/auto-unseal.md."] if problems else [])
+
+
+def check_revocation(task: Operation) -> Findings:
+    """Check that no other member can decrypt the key of the host in `node` any more, and print the next steps."""
+    node = task.variable("node")
+    revocation = node_revocation.verdict(results_of(task.hosts(), "auto_unseal_revoked"), node)
+    if revocation["missed"]:
+        port = values.integer(task.optional_variable("auto_unseal_port") or _DEFAULT_PORT)
+        return Findings([node_revocation.missed_message(node, revocation["missed"], port)])
+    if task.check_mode:
+        return Findings()
+    if not revocation["has_run"]:
+        return Findings(["No member has auto-unseal, so no disk has a key. Nothing was changed."])
+    terminal.conclude(node_revocation.next_steps(node, node_missed=revocation["node_missed"]))
+    return Findings()
 
 
 def _member_problems(task: Operation) -> Iterator[str]:

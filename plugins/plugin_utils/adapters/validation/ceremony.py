@@ -12,6 +12,5 @@ def check_unseal(task: Operation) -> Findings:
     messages = last.get("messages", [])
     if failures := unseal_calls.remaining_failures(first, last):
         return Findings([*failures, *messages])
-    if messages:
-        terminal.say("\n".join(messages))
+    terminal.conclude("\n".join(messages))
     return Findings()
