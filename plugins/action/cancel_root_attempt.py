@@ -10,6 +10,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.keys import root_share
 
 
 class Options(ProductOptions):
+    socket: str  # Path of the server's Unix socket.
     # From the result of `root_token`: whether it has found something to discard, and the record that the nodes keep.
     discarded: bool
     record: str
@@ -23,7 +24,7 @@ class ActionModule(Operation[Options]):
     @override
     def operate(self, options: Options) -> dict[str, Any]:
         server = root_shares.module_options(product_named(options.product))
-        result = self.run_on_host("egi.secrets.root_attempt", {**server, "cancel": True})
+        result = self.run_on_host("egi.secrets.root_attempt", {**server, "socket": options.socket, "cancel": True})
         if not (result.get("failed") or result.get("unreachable")):
             terminal.conclude(
                 root_shares.cancel_message(

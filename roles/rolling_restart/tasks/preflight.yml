@@ -4,6 +4,7 @@
     name: vault_cluster
     tasks_from: require-all-members
     public: false
+    rolespec_validate: false
 
 - name: Find the hosts that are down
   ansible.builtin.import_role:

@@ -7,6 +7,7 @@
 
 - name: Cancel the root token generation in progress
   egi.secrets.cancel_root_attempt:
+    socket: "{{ __vault_cluster_profile.paths.socket }}"
     discarded: "{{ vault_cluster_root_token.changed | default(false) }}"
     record: "{{ vault_cluster_root_token.record | default('') }}"
   delegate_to: "{{ __vault_cluster_view.active }}"
