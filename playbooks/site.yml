@@ -136,4 +136,8 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ '' if __vault_cluster_next_step.msg | default('')
+             else 'The preview has finished, and nothing was changed.' if ansible_check_mode
+             else 'The deployment has finished. To check the service, run egi.secrets.operate.show_status.' }}
       run_once: true

@@ -197,13 +197,14 @@
         name: team_host
         tasks_from: preflight
 
-- name: Report the hosts that were not checked
+- name: End the checks
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear
   gather_facts: false
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: The checks have passed, and nothing was changed. To deploy the service, run egi.secrets.site.
         then: Run this playbook again to check a host when it is back.
       run_once: true
       when: not __site_deploys | default(false)  # site.yml does this once, at its end

@@ -20,6 +20,11 @@
       egi.secrets.applied_inventory:
       run_once: true
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+      become: true
+
 - name: Deploy the monitoring of team secrets
   ansible.builtin.import_playbook: parts/team_watch.yml
 

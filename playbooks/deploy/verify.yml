@@ -15,6 +15,11 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+      become: true
+
 - name: Verify the jobs and the services
   ansible.builtin.import_playbook: parts/verify.yml
 

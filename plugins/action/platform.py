@@ -25,12 +25,13 @@ class ActionModule(ActionBase):
         except AnsibleConnectionFailure as error:
             # Let the next task report this host. With any_errors_fatal, failing here would abort the play for all hosts.
             return {"changed": False, "msg": str(error)}
+        failure = {"failed": True} | {key: result[key] for key in ("installed_by", "has_bundle") if key in result}
         if result.get("failed"):
             host = self._task.delegate_to or (task_vars or {})["inventory_hostname"]
             reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()
             problem = f"has {' and '.join(result['problems'])}." if "problems" in result else f"cannot be checked: {reason}"
-            return {"failed": True, "msg": f"{host} {problem} {SUPPORTED_PLATFORMS_HINT}"}
+            return failure | {"msg": f"{host} {problem} {SUPPORTED_PLATFORMS_HINT}"}
         result["deployed"] = ".".join(map(str, version.numbers(result["deployed"])))
         if refusal := older_controller.refusal(result["deployed"], task_vars or {}, self._templar.template):
-            return {"failed": True, "msg": refusal}
+            return failure | {"msg": refusal}
         return result

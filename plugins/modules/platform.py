@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 import sys
 from pathlib import Path
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.sys_info import get_distribution
@@ -83,7 +84,7 @@ def interpreter() -> str:
     return str(SYSTEM_PYTHON if same else own)
 
 
-def installation() -> dict[str, object]:
+def installation() -> dict[str, Any]:
     """Return what an earlier deployment has left on this host."""
     # Imported here, because these files need the Python that `main` checks first.
     from ansible_collections.egi.secrets.plugins.module_utils.node import installations  # noqa: PLC0415
@@ -106,8 +107,9 @@ def main() -> None:
     problems = [f"no {name}" for name in module.params["requires"] if not present[name]]
     if sys.version_info < tuple(map(int, module.params["python"].split("."))):
         problems.append(f"Python {sys.version_info[0]}.{sys.version_info[1]} ({sys.executable})")
+    found = installation() if module.params["installation"] and sys.version_info >= (3, 11) else {}
     if problems:
-        module.fail_json(msg="This host is not supported.", problems=problems)
+        module.fail_json(msg="This host is not supported.", problems=problems, **found)
     if module.params["requires"] and get_distribution() != "Debian":
         module.warn(f"{os.uname().nodename} runs {get_distribution()}. This collection is tested only on Debian.")
     module.exit_json(
@@ -118,7 +120,7 @@ def main() -> None:
             "egi_secrets_architecture": os.uname().machine,
             "egi_secrets_distribution": get_distribution(),
         },
-        **(installation() if module.params["installation"] else {}),
+        **found,
     )
 
 

@@ -89,6 +89,7 @@ def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
         *ROOT.glob("playbooks/migrate/*.yml"),
     ]
     locking = {file.resolve() for file in files if "tasks_from: lock" in file.read_text()}
+    locking = {file for file in locking if "lock_if_free" not in file.read_text()}  # the text below the table names it
     names = {f"{file.parent.name}.{file.stem}" for file in locking}
 
     assert listed == {name.removeprefix("operate.").replace("parts.", "deploy.") for name in names}

@@ -1,4 +1,4 @@
-# A part of site.yml and deploy/teams.yml, which check the input first.
+# A part of site.yml and deploy/teams.yml, which check the input and find the hosts that are down first.
 ---
 - name: Deploy the monitoring of team secrets
   hosts: vault
@@ -6,10 +6,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Continue without hosts that are down
-      ansible.builtin.import_role:
-        name: reachability
-
     - name: Install team-watch
       ansible.builtin.include_role:
         name: team_secrets

@@ -1,4 +1,4 @@
-# A part of site.yml and deploy/verify.yml, which check the input first.
+# A part of site.yml and deploy/verify.yml, which check the input and find the hosts that are down first.
 ---
 - name: Verify the jobs and the services
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
@@ -6,10 +6,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Continue without hosts that are down
-      ansible.builtin.import_role:
-        name: reachability
-
     - name: Warn if no notifications are configured
       egi.secrets.check_notifications:
       run_once: true

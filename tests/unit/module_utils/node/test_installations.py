@@ -4,7 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.installations import Found, deployed_version, find
+from ansible_collections.egi.secrets.plugins.module_utils.node.installations import (
+    Found,
+    deployed_version,
+    find,
+    has_unseal_bundle,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT, Product
 from testkit.paths import ROOT
 
@@ -111,3 +116,9 @@ def test_the_operator_can_override_only_the_check_of_the_data_directory(tmp_path
 def test_the_deployed_version_tells_a_new_host_from_the_first_release(tmp_path: Path, files, expected: str) -> None:
     found(tmp_path, files)
     assert deployed_version(tmp_path) == expected
+
+
+@pytest.mark.parametrize(("files", "expected"), [(OURS, False), (OURS | {"etc/openbao/unseal-bundle.json": "{}"}, True)])
+def test_only_a_node_with_an_unseal_bundle_belongs_to_a_cluster(tmp_path: Path, files, expected: bool) -> None:
+    found(tmp_path, files)
+    assert has_unseal_bundle(tmp_path) == expected
