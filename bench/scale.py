@@ -26,7 +26,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import backgrou
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
 from ansible_collections.egi.secrets.plugins.module_utils.node_api import cluster as backups
 from ansible_collections.egi.secrets.plugins.module_utils.node_api.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.temporary import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server

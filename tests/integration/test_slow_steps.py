@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.common import http_client, snapshot_download
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import ServerError
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.temporary import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils import waiting
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.transport import TimedOutError, Transport
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import users_path

@@ -90,7 +90,7 @@
   test: tests/integration/cluster/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
-  file: plugins/module_utils/snapshots/trial.py
+  file: plugins/module_utils/snapshots/temporary.py
   old: '"TMPDIR": str(self._storage)'
   new: '"LANG": "C"'
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test

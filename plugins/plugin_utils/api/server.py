@@ -104,9 +104,9 @@ class Server:
         """
         response = self._send("GET", path, self._token, params={"help": "1"})
         schemas = _object(response.content).get("openapi", {}).get("components", {}).get("schemas", {})
-        if not (requests := [each for name, each in schemas.items() if name.endswith("Request")]):
+        if not (requests := [schema for name, schema in schemas.items() if name.endswith("Request")]):
             raise self._refusal("GET", f"{path}?help=1", response.status_code, response.content)
-        return {name: described for each in requests for name, described in each["properties"].items()}
+        return {name: described for schema in requests for name, described in schema["properties"].items()}
 
     def write(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
         """Write an object, and return the response (POST)."""

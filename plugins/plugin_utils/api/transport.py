@@ -186,7 +186,7 @@ def original_error(error: BaseException) -> BaseException:
         seen.add(id(error))
         inner = getattr(error, "reason", None)
         if not isinstance(inner, BaseException):
-            inner = next((each for each in error.args if isinstance(each, BaseException)), None)
+            inner = next((cause for cause in error.args if isinstance(cause, BaseException)), None)
         inner = inner or error.__cause__ or error.__context__
         if inner is None:
             break

@@ -15,7 +15,7 @@ from ...module_utils.common import snapshot_download
 from ...module_utils.common.backup_errors import BackupError
 from ...module_utils.errors import WRONG_BUNDLE, SecretsError
 from ...module_utils.snapshots import snapshots
-from ...module_utils.snapshots.trial import sweep, temporary_server
+from ...module_utils.snapshots.temporary import sweep, temporary_server
 from ..api.api import Api
 from ..api.server import Server
 from ..api.snapshot import download_snapshot

@@ -13,7 +13,7 @@ from string import Template
 from typing import Any
 
 from ...module_utils.common.backup_errors import ServerError
-from ...module_utils.snapshots.trial import TemporaryServer, temporary_server
+from ...module_utils.snapshots.temporary import TemporaryServer, temporary_server
 from ..api.server import Server
 from ..api.transport import Node, Secret
 from ..api.unix_socket import SocketTransport

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.temporary import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.shares import Retired
 from testkit.local.cluster.ceremony import Ceremony

@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import provider as identity_provider
-from ansible_collections.egi.secrets.plugins.module_utils.snapshots.trial import temporary_server
+from ansible_collections.egi.secrets.plugins.module_utils.snapshots.temporary import temporary_server
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services import web_client
 from testkit.local.example_controller import OPERATOR, PROMPT, VO
 from testkit.local.servers import LOOPBACK, server_binary

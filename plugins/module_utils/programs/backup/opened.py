@@ -32,7 +32,7 @@ from ...node_api import cluster
 from ...node_api.settings import Settings
 from ...snapshots import snapshots
 from ...snapshots.local import ROOT_ATTEMPT
-from ...snapshots.trial import TemporaryServer, temporary_server
+from ...snapshots.temporary import TemporaryServer, temporary_server
 from . import package, places, storage, write_back
 
 SOCKET = Path("/run/secrets-backup-open/socket")

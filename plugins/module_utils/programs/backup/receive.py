@@ -18,7 +18,7 @@ from typing import BinaryIO
 from ...common import files
 from ...common.backup_errors import BackupError
 from ...node_api.settings import Settings
-from ...snapshots.trial import sweep
+from ...snapshots.temporary import sweep
 from . import retention, storage
 from .storage import Stored
 

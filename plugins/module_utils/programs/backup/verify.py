@@ -24,7 +24,7 @@ from ...common.clocks import DAY
 from ...common.files import DamagedError
 from ...node_api.settings import Settings
 from ...snapshots import snapshots
-from ...snapshots.trial import temporary_server
+from ...snapshots.temporary import temporary_server
 from . import audit, history, host_keys, package, retention, storage
 from .history import History
 from .storage import Stored

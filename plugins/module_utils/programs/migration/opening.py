@@ -12,7 +12,7 @@ from ...common import http_client
 from ...common.backup_errors import ServerError
 from ...snapshots import snapshots
 from ...snapshots.local import LocalServer
-from ...snapshots.trial import temporary_server
+from ...snapshots.temporary import temporary_server
 
 # Storage entries to omit from a restore. Audit devices may fail to open here, or have the same name as ours. Quotas reject
 # requests through a Unix socket. The plugin catalog is omitted because the new servers have no plugin directory, and OpenBao
