@@ -7,10 +7,9 @@ from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Any
 
+from ..common import operations
 from ..node_api.api import Api
 from ..snapshots import snapshots
-
-_ENTRIES = "operations/data/budgets"
 
 
 class QuotaApi(Api):
@@ -24,11 +23,11 @@ class QuotaApi(Api):
 
     def entry(self, name: str) -> dict[str, Any]:
         """Return what a node has stored with `store_entry`; empty if none has."""
-        return self.ask("GET", f"{_ENTRIES}/{name}").get("data") or {}
+        return self.ask("GET", operations.BUDGETS.data(name)).get("data") or {}
 
     def store_entry(self, name: str, content: Mapping[str, Any]) -> None:
         """Store a shared KV entry. Callers must join long lists: OpenBao refuses JSON with over 1,000 strings."""
-        self.ask("POST", f"{_ENTRIES}/{name}", {"data": content})
+        self.ask("POST", operations.BUDGETS.data(name), {"data": content})
 
     def first_sizes(self, sizes: Mapping[str, int]) -> dict[str, int]:
         """Return the baseline sizes of large folders, from the cluster's first measurement. If none exist, store `sizes`."""

@@ -8,6 +8,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
+from ..common import operations
 from ..common.backup_errors import BackupError, ForbiddenError
 from ..common.quorum import is_majority
 from ..node import takeover, takeover_record
@@ -104,7 +105,7 @@ def _step_down_obstacle(api: QuotaApi) -> str:  # noqa: PLR0911 - one for each r
     ):
         return f"{unable[0].node} cannot become active, because {unable[0].reason}"
     # As in cluster/lock.py, a lock without an expiry time counts as held, because another release may have written it.
-    lock = api.ask("GET", "operations/data/lock/run").get("data")
+    lock = api.ask("GET", operations.LOCK.data()).get("data")
     if lock and not (isinstance(lock.get("until"), int) and lock["until"] <= time.time()):
         return "an operator's run holds the lock"
     # A rekey spans several playbook runs, and its progress is lost if the active node changes.

@@ -12,11 +12,10 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ..common import files
+from ..common import files, operations
 from .takeover import Standby
 
-KEY = "takeover/standbys"
-PATH = f"operations/data/{KEY}"
+PATH = operations.TAKEOVER.data()
 COPY = Path("/var/lib/secrets-users-path/takeover.json")  # on each node; programs/users_path/standby.py writes it
 COPY_VALID = 900  # maximum age of that copy in seconds; the job runs every minute
 AUDIT_VALID = 600.0  # seconds for which a standby's report of a changed audit device is valid

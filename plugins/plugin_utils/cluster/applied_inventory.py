@@ -9,12 +9,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ...module_utils.common import operations
 from ...module_utils.node.root_record import format_time
 from ..api.server import Server
 from . import lock
 from .checkout import Checkout
 
-PATH = "operations/data/lock/inventory"
+PATH = operations.INVENTORY.data()
 FORMAT = 1
 VARIABLE = "egi_secrets_require_current_inventory"
 SKIPPED = "The check whether your checkout of the inventory is up to date was skipped."

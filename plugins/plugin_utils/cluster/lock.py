@@ -17,11 +17,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
+from ...module_utils.common import operations
 from ...module_utils.errors import LockedError, RefusedError
 from ..api.server import Server
 from .lock_owner import Process, current
 
-PATH = "operations/data/lock/run"
+PATH = operations.LOCK.data()
 _ATTEMPTS = 5
 
 State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended", "abandoned"]

@@ -8,13 +8,13 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TypedDict
 
-from ...module_utils.common import shapes
+from ...module_utils.common import operations, shapes
 from ...module_utils.node.root_record import format_time
 from ..api.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from ..api.server import Server
 from . import lock
 
-PATH = "operations/data/lock/operators"
+PATH = operations.OPERATORS.data()
 FORMAT = 1
 OPTION = "returning_operator"
 NOT_READ = "The record of removed operators was not read."

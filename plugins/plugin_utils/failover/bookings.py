@@ -3,12 +3,13 @@
 from collections.abc import Sequence
 
 from ...module_utils import values
+from ...module_utils.common import operations
 from ...module_utils.errors import HoldError, RefusedError
-from ...module_utils.programs.endpoint_failover.bookings import KEY, Booking, parse, shown, stored
+from ...module_utils.programs.endpoint_failover.bookings import Booking, parse, shown, stored
 from ..api.server import Server
 from . import holds
 
-PATH = f"{holds.MOUNT}/data/{KEY}"
+PATH = operations.BOOKINGS.data()
 # A drain starts this many seconds, plus the DNS TTL, before a downtime. That leaves time to retry if the DynDNS service has
 # locked the domain.
 DRAIN_AHEAD = 300
@@ -104,7 +105,7 @@ def cancel_advice(booking: Booking) -> str:
 
 def read(server: Server, now: float) -> tuple[list[Booking] | None, int]:
     """Return the current and future bookings (None if they are unreadable), and the version of their KV entry."""
-    version = int((server.read(f"{holds.MOUNT}/metadata/{KEY}") or {}).get("current_version") or 0)
+    version = int((server.read(operations.BOOKINGS.metadata()) or {}).get("current_version") or 0)
     found = parse((server.read(PATH) or {}).get("data"))
     return None if found is None else [each for each in found if each.end > now], version
 

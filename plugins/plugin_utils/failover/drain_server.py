@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
+from ...module_utils.common import operations
 from ...module_utils.errors import install_advice
 from ...module_utils.programs.endpoint_failover.model import CNAME_TO
 from ..api.api import Api
@@ -95,7 +96,7 @@ def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, di
 
     The report is None if it is missing, unreadable, or from before `oldest` (seconds since the epoch).
     """
-    key = server.read(f"{holds.MOUNT}/data/failover/views/{site}") or {}
+    key = server.read(operations.VIEWS.data(site)) or {}
     with suppress(KeyError, TypeError, ValueError):
         if datetime.fromisoformat(key["metadata"]["created_time"]).timestamp() >= oldest:
             return dict(json.loads(key["data"]["names"])), bool(key["data"].get("bookings"))
@@ -113,7 +114,7 @@ def _read_name(layout: Layout, server: Server, declared: Entry) -> Name:
     ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
     # A checker records a move in the name's lease before it updates DNS. So read the lease last, to be sure that it covers
     # any move that DNS has shown.
-    lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
+    lease = server.read(operations.LEASES.data(declared["name"])) or {}
     aliases = [alias for alias, name in layout.aliases.items() if name == declared["name"]]
     return Name(declared.get("candidates") or list(layout.sites), answers, ttl, lease.get("data") or {}, aliases)
 

@@ -13,11 +13,11 @@ from datetime import datetime
 from typing import Any
 
 from ...module_utils import values
+from ...module_utils.common.operations import HOLDS
 from ...module_utils.errors import HoldError, RefusedError
 from ...module_utils.programs.endpoint_failover.model import Hold
 from ..api.server import Server
 
-MOUNT = "operations"
 _LONGEST = 10 * 365 * 86400  # maximum duration of a hold, in seconds
 
 
@@ -41,8 +41,8 @@ def read(server: Server, site: str, now: float = math.inf) -> tuple[Hold | None,
 
     If `now` (the cluster's clock) is given, a hold whose creation time is in the future is ignored.
     """
-    version = int((server.read(f"{MOUNT}/metadata/holds/{site}") or {}).get("current_version") or 0)
-    stored = server.read(f"{MOUNT}/data/holds/{site}") or {}
+    version = int((server.read(HOLDS.metadata(site)) or {}).get("current_version") or 0)
+    stored = server.read(HOLDS.data(site)) or {}
     content: Mapping[str, Any] = stored.get("data") or {}
     if not content:
         return None, version
@@ -54,7 +54,7 @@ def read(server: Server, site: str, now: float = math.inf) -> tuple[Hold | None,
 
 def active(server: Server, now: int) -> dict[str, Hold]:
     """Return the holds that have not expired, by site."""
-    found = {site: read(server, site, now)[0] for site in server.names(f"{MOUNT}/metadata/holds")}
+    found = {site: read(server, site, now)[0] for site in server.names(HOLDS.metadata())}
     return {site: hold for site, hold in found.items() if hold is not None and hold.is_active(now)}
 
 
@@ -87,7 +87,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
         hold = replace(hold, why=before.why)
     if not check_mode:
         try:
-            server.write(f"{MOUNT}/data/holds/{site}", {"options": {"cas": version}, "data": asdict(hold)})
+            server.write(HOLDS.data(site), {"options": {"cas": version}, "data": asdict(hold)})
         except RefusedError as error:
             if error.outdated:
                 raise HoldError(f"Another operator has just changed the hold on {site}. Run this playbook again.") from None
@@ -99,5 +99,5 @@ def release(server: Server, site: str, *, check_mode: bool = False) -> Hold | No
     """Remove the maintenance hold from a site. Return that hold, even if it had expired."""
     before, _ = read(server, site)
     if before and not check_mode:
-        server.delete(f"{MOUNT}/data/holds/{site}")
+        server.delete(HOLDS.data(site))
     return before

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ...module_utils.common.operations import LEDGER, MOUNT
 from ...module_utils.errors import MigrationError, RefusedError, SecretsError
 from ..api import accessors
 from ..api.login import temporary_approle
@@ -84,7 +85,7 @@ def require_declared_logins(server: Server) -> None:
     for kind in ("auth", "policy"):  # every configured service has objects of these kinds
         if not managed.managed[kind]:
             raise MigrationError(
-                f"{ledger.MOUNT}/ledger/{kind} is missing or empty, so declared objects could be deleted as old ones. Run "
+                f"{MOUNT}/{LEDGER.path}/{kind} is missing or empty, so declared objects could be deleted as old ones. Run "
                 "egi.secrets.site first. Nothing was changed."
             )
 

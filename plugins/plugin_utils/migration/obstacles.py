@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
+from ...module_utils.common.operations import MOUNT
 from ...module_utils.products import OPENBAO, VAULT, Product, product_of
 from ...module_utils.programs.migration.facts import BUILT_IN
 from ..cluster.rolling import numbers
-from ..reconcile.ledger import MOUNT
 from . import permissions
 from .target import Facts, Target, access_objects
 

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
+from ...module_utils.common.operations import MIGRATION, MOUNT, Key
 from ...module_utils.errors import MigrationError, RefusedError
 from ...module_utils.programs.migration.uses import LOCKERS
 from ..api.server import Server
@@ -19,7 +20,6 @@ from . import clients, succession
 
 CLOSE = "egi.secrets.migrate.close_old_access"
 FORMAT = 2
-_RECORD = "ledger/migration"
 _TOKENS_PER_DOCUMENT = 10_000  # keeps each write below the request size limit of 1 MiB
 
 
@@ -50,24 +50,28 @@ class Record:
 
 def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
     """Store the migration record, and the accessors of all old tokens."""
-    server.write(f"sys/mounts/{ledger.MOUNT}", {"type": "kv", "options": {"version": "2"}})
+    server.write(f"sys/mounts/{MOUNT}", {"type": "kv", "options": {"version": "2"}})
     parts = [tokens[start : start + _TOKENS_PER_DOCUMENT] for start in range(0, len(tokens), _TOKENS_PER_DOCUMENT)]
     for number, part in enumerate(parts):
-        _store(server, f"{_RECORD}-{number}", {"accessors": "\n".join(part)})
+        _store(server, _tokens_key(number), {"accessors": "\n".join(part)})
     store(server, replace(record, documents=len(parts)))
 
 
 def store(server: Server, record: Record) -> None:
     """Write the migration record, without changing the stored token accessors."""
     # The record is one JSON string, because OpenBao limits the number of strings in a request.
-    _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(record))})
+    _store(server, MIGRATION, {"format": FORMAT, "record": json.dumps(asdict(record))})
 
 
-def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
+def _tokens_key(number: int) -> Key:
+    return Key(f"{MIGRATION.path}-{number}")
+
+
+def _store(server: Server, key: Key, content: Mapping[str, Any]) -> None:
     wait = Wait(30)
     while True:
         try:
-            server.write(f"{ledger.MOUNT}/data/{name}", {"data": content})
+            server.write(key.data(), {"data": content})
         except RefusedError as error:  # retry, because a new KV mount rejects writes while it upgrades to version 2
             if wait.is_over(str(error)):
                 raise
@@ -82,7 +86,7 @@ def as_stored(server: Server) -> Record:
     Raises:
         MigrationError: the record was written by a later release.
     """
-    stored = (server.read(f"{ledger.MOUNT}/data/{_RECORD}") or {}).get("data")
+    stored = (server.read(MIGRATION.data()) or {}).get("data")
     if not stored:
         return Record()
     if stored.get("format") not in (1, FORMAT):
@@ -109,14 +113,14 @@ def declared(managed: ledger.Ledger) -> set[str]:
 
 def accessors(server: Server, record: Record) -> list[str]:
     """Return the accessors of the tokens from before the cutover."""
-    documents = (server.read(f"{ledger.MOUNT}/data/{_RECORD}-{number}") or {} for number in range(record.documents))
-    return [each for document in documents for each in (document.get("data") or {}).get("accessors", "").split()]
+    documents = (server.read(_tokens_key(number).data()) or {} for number in range(record.documents))
+    return [accessor for document in documents for accessor in (document.get("data") or {}).get("accessors", "").split()]
 
 
 def remove(server: Server, record: Record) -> None:
     """Delete the migration record."""
-    for name in (*(f"{_RECORD}-{number}" for number in range(record.documents)), _RECORD):
-        server.delete(f"{ledger.MOUNT}/metadata/{name}")
+    for key in (*map(_tokens_key, range(record.documents)), MIGRATION):
+        server.delete(key.metadata())
 
 
 def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str, clients.Successor]:

@@ -11,12 +11,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ...module_utils.common.operations import MOUNT
 from ...module_utils.errors import MigrationError, RefusedError
 from ...module_utils.programs.migration import facts
 from ...module_utils.snapshots import snapshots
 from ..api.api import Api
 from ..api.server import Server
-from ..reconcile.ledger import MOUNT
 from ..recovery.snapshot import draft
 
 _SAMPLE = 20  # number of secrets per mount that are read back during the downtime

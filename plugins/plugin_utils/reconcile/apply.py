@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
+from ...module_utils.common import operations
 from ...module_utils.common.polling import retry
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError
 from ..api.server import Server
@@ -126,7 +127,7 @@ class Run:
     def _apply(self, planned: Planned) -> tuple[Plan, list[str]]:
         """Apply a plan. Return what was applied, and a message for each written object that is still not as declared."""
         plan, live = planned.plan, planned.live
-        mount = Ident("mount", ledgers.MOUNT)
+        mount = Ident("mount", operations.MOUNT)
         first = [step for step in plan.steps if step.ident == mount and step.action == "create"]
         for step in first:  # the ledger cannot be written until its mount exists
             mounts.enable(self.server, mount, step.after)

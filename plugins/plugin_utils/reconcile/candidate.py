@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
+from ...module_utils.common import operations
 from ...module_utils.errors import ReconcileError, RefusedError, SecretsError
 from ..api.login import OPERATORS_AUTH, is_about_the_client, log_in
 from ..api.server import Server
 from ..api.transport import Secret
-from .ledger import MOUNT
 from .mounts import enable
 from .objects import DeclaredObject, Ident, api_path
 
@@ -142,7 +142,7 @@ class Candidate:
 
 def required_capabilities(declared: Sequence[DeclaredObject]) -> Iterator[tuple[str, set[str]]]:
     """Return the capabilities that a run needs to configure the declared objects, by path."""
-    yield f"{MOUNT}/data/ledger/role", {"create", "update", "read"}
+    yield operations.LEDGER.data("role"), {"create", "update", "read"}
     yield "sys/capabilities-self", {"update"}
     yield from ((path, {"read"}) for path in ("sys/mounts", "sys/auth"))
     # These paths end in a slash, because the server appends one when it authorises a LIST request.

@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from ipaddress import collapse_addresses, ip_network
 from typing import Any
 
+from ...module_utils.common.operations import MOUNT
 from .field_types import DURATION, INTERVAL
 from .fields import APPROLE_ROLE, JWT_CONFIG, JWT_ROLE, LOCKOUT, OLDER_NAMES, ROLE_ID
-from .ledger import MOUNT
 from .objects import MOUNTED, DeclaredObject, Ident, about, quota_target
 
 LOWEST_RATE = 5  # requests a second; a login and the first requests after it must fit into one second

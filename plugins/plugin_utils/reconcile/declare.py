@@ -7,12 +7,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.common.operations import MOUNT
 from ...module_utils.errors import DeclarationError
 from . import constraints, fields, mounts, policies
 from .candidate import CANDIDATE_AUTH, CANDIDATE_POLICY
 from .engines import declared as engines
 from .engines.paths import declared_places, paths_of_runs, with_rights
-from .ledger import MOUNT
 from .objects import MOUNTED, DeclaredObject, Ident, about, policies_of
 
 BUILT_IN_POLICIES = ("root", "default", "default-ceiling", "response-wrapping")

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
+from ...module_utils.common import operations
 from ..api.server import Server
-from . import ledger
 from .objects import DeclaredObject, Ident
 
 Json = Mapping[str, Any]
@@ -155,5 +155,5 @@ def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[s
 
 def _old_objects(server: Server) -> set[str]:
     """Return the objects that a migration keeps temporarily. The status lists them as legacy access."""
-    stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
+    stored = (server.read(operations.MIGRATION.data()) or {}).get("data") or {}
     return set(json.loads(stored.get("record") or "{}").get("objects", ()))

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
+from ...module_utils.common.operations import MOUNT
 from ...module_utils.errors import DeclarationError, RefusedError
 from ...module_utils.products import product_of
 from ..api.login import OPERATORS_AUTH
@@ -11,7 +12,7 @@ from ..api.server import Server
 from .candidate import OPERATORS_ROLES
 from .conflicts import in_the_way
 from .fields import JWT_TYPES, unknown_field
-from .ledger import MOUNT, VOS, Ledger
+from .ledger import VOS, Ledger
 from .live import Live
 from .objects import INNER, MOUNTED, DeclaredObject, Ident, about, api_path, quota_target
 from .operator_clients import clients_of

@@ -14,15 +14,15 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils.common.operations import LEDGER, MOUNT
 from ...module_utils.errors import ReconcileError, RefusedError
 from ...module_utils.node.version import VERSION
 from ..api.server import FORBIDDEN, Server
 from .objects import KINDS, Ident
 
-MOUNT = "operations"
 SECRETS, VOS = "secrets", "vos"
 DOCUMENTS = (*KINDS, VOS, SECRETS)
-_VERSION = f"{MOUNT}/data/ledger/version"
+_VERSION = LEDGER.data("version")
 _SCRYPT = {"n": 2**14, "r": 8, "p": 1}
 
 
@@ -105,12 +105,12 @@ def write(
             continue
         try:
             body = {"data": content, "options": {"cas": ledger.versions.get(document, 0)}}
-            response = server.write(_path(document), body)
+            response = server.write(LEDGER.data(document), body)
         except RefusedError as error:
             if error.outdated:
                 raise ReconcileError(
-                    f"Another run changed the configuration at the same time: {MOUNT}/ledger/{document} is newer than what "
-                    "this run read. Wait until the other run has ended, and run this again."
+                    f"Another run changed the configuration at the same time: {MOUNT}/{LEDGER.path}/{document} is newer "
+                    "than what this run read. Wait until the other run has ended, and run this again."
                 ) from None
             raise
         after.versions[document] = int((response.get("data") or {}).get("version") or 0)
@@ -150,12 +150,8 @@ def _scrypt(secret: str, salt: bytes) -> bytes:
 def _document(server: Server, document: str) -> dict[str, Any] | None:
     """Return a document, which is empty if it does not exist, or None if the login may not read it."""
     try:
-        return server.read(_path(document)) or {}
+        return server.read(LEDGER.data(document)) or {}
     except RefusedError as error:
         if document == SECRETS and error.status == FORBIDDEN:  # the CI job that reviews changes may not read the hashes
             return None
         raise
-
-
-def _path(document: str) -> str:
-    return f"{MOUNT}/data/ledger/{document}"

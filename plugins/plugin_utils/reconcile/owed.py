@@ -6,9 +6,9 @@ is its stamp, which tells it from a record that another run writes in the meanti
 
 from dataclasses import dataclass, field
 
+from ...module_utils.common.operations import LEDGER
 from ...module_utils.errors import SecretsError
 from ..api.server import Server
-from .ledger import MOUNT
 
 REVOCATION = "revoke-operators"  # of the tokens of removed operators
 BACKUP = "backup-owed"  # see backups.is_needed_after
@@ -17,19 +17,19 @@ UNRECORDED = "unrecorded"  # a stamp that no record has
 
 def read(server: Server, work: str) -> str:
     """Return the stamp of a record, or an empty string if the work is not owed."""
-    found = server.read(f"{MOUNT}/data/ledger/{work}")
+    found = server.read(LEDGER.data(work))
     return str(found["metadata"]["created_time"]) if found else ""
 
 
 def record(server: Server, work: str) -> str:
     """Record that the work is owed, and return the stamp."""
-    return str(server.write(f"{MOUNT}/data/ledger/{work}", {"data": {"pending": True}})["data"]["created_time"])
+    return str(server.write(LEDGER.data(work), {"data": {"pending": True}})["data"]["created_time"])
 
 
 def clear(server: Server, work: str, stamp: str) -> None:
     """Delete a record, unless another run has written it since."""
     if read(server, work) == stamp:
-        server.delete(f"{MOUNT}/metadata/ledger/{work}")
+        server.delete(LEDGER.metadata(work))
 
 
 @dataclass

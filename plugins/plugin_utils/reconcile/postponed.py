@@ -9,6 +9,7 @@ import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from ...module_utils.common import operations
 from ..api.login import OPERATORS_AUTH
 from ..api.server import Server
 from . import ledger, live
@@ -70,7 +71,7 @@ class Postponed:
 
 def read(server: Server) -> Postponed:
     """Read the postponed changes from the migration record. Ignore old objects that an operator has deleted since."""
-    stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
+    stored = (server.read(operations.MIGRATION.data()) or {}).get("data") or {}
     record = json.loads(stored.get("record") or "{}")
     if "moved" not in record:  # no migration, or its record has format 1
         return Postponed()

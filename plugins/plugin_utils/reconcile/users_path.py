@@ -7,12 +7,12 @@ mounts after a restore.
 
 from collections.abc import Collection, Iterator, Mapping
 
-from ...module_utils.common import shapes
+from ...module_utils.common import operations, shapes
 from ...module_utils.node_api.api import packed, unpacked
 from ...module_utils.programs.users_path import access
 from ...module_utils.programs.users_path.records import EXPECTED, Expected, Login
 from ..api.server import Server
-from . import budgets, ledger
+from . import budgets
 from .declare import Declaration
 from .engines.expected import pki_mounts
 from .objects import Ident, api_path
@@ -46,7 +46,7 @@ def record(
     """
     accessors = _accessors(server)
     paths = [each.ident.name for each in declaration.objects if each.ident.kind == "mount"]
-    present = {path: accessors.get(path, "") for path in paths if path != ledger.MOUNT}
+    present = {path: accessors.get(path, "") for path in paths if path != operations.MOUNT}
     changed = {path: accessor for path, accessor in present.items() if (recorded.get(path) or accessor) != accessor}
     lost = {path: accessor for path, accessor in changed.items() if not accessor or accessor != accepted}
     expected: Expected = {

@@ -12,12 +12,13 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
+from ...module_utils.common import operations
 from ...module_utils.common.backup_errors import ServerError
 from ...module_utils.snapshots.temporary import TemporaryServer, temporary_server
 from ..api.server import Server
 from ..api.transport import Node, Secret
 from ..api.unix_socket import SocketTransport
-from ..reconcile import ledger, policies
+from ..reconcile import policies
 from ..reconcile.apply import Run
 from ..reconcile.declare import Declaration, Policy
 from ..reconcile.objects import DeclaredObject
@@ -25,7 +26,7 @@ from ..reconcile.objects import DeclaredObject
 _NODE = Node("The temporary server", "https://temporary.invalid")  # the transport ignores this address
 _TIMEOUT = 60.0  # seconds; a request can include the server's own requests to the identity provider
 _CONCURRENCY = 8
-_MOUNTS = ("secrets", ledger.MOUNT)
+_MOUNTS = ("secrets", operations.MOUNT)
 _NETWORK_VARIABLES = ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE", "SSL_CERT_DIR")
 
 

@@ -735,7 +735,7 @@ def test_a_checker_does_not_step_down_while_a_standby_cannot_take_over(service):
     try:
         assert service.checker().step_down() is False
     finally:
-        root.delete(f"operations/metadata/{takeover_record.KEY}")
+        root.delete("operations/metadata/takeover/standbys")
 
 
 @pytest.mark.long

@@ -14,7 +14,6 @@ from typing import Any
 
 from .model import MAX_TIME
 
-KEY = "bookings/all"
 WARN_AHEAD = 86400.0  # seconds; how far in advance the checkers warn that a booked downtime will cause an outage
 
 

@@ -19,6 +19,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote
 
 from ...common import files
+from ...common.operations import BOOKINGS, HOLDS, LEASES, TAKEOVER, VIEWS
 from ...node import takeover, takeover_record
 from . import bookings
 from .effects import SharedState
@@ -154,7 +155,7 @@ class ClusterClient:
 
     def heartbeat(self, view: View) -> ProbeRequest:
         """Return the request that writes this checker's report."""
-        path = self._path("data", f"failover/views/{self._settings.observer}")
+        path = self._path("data", VIEWS.in_mount(self._settings.observer))
         # Send one JSON string to keep the audit log small: it stores a 64-character hash for each value.
         names = json.dumps({name: dict(sites) for name, sites in view.names.items()}, separators=(",", ":"))
         body = json.dumps({"data": {"names": names, **({"bookings": True} if self.reads_bookings else {})}}).encode()
@@ -179,7 +180,7 @@ class ClusterClient:
             Its new version; 0 if it was not written, or the result is unknown.
         """
         body = {"options": {"cas": cas}, "data": asdict(lease)}
-        response = self._request_any((site,), "PUT", f"{self._settings.cluster.mount}/data/failover/lease/{name}", body)
+        response = self._request_any((site,), "PUT", f"{self._settings.cluster.mount}/data/{LEASES.in_mount(name)}", body)
         if response is None or response.status not in OK:
             return 0
         return int(response.part("data").get("version") or 0)
@@ -198,15 +199,15 @@ class ClusterClient:
         """Return the other checkers' reports, the holds, bookings and leases; None if any of them cannot be read."""
         mount = self._settings.cluster.mount
         others = self._settings.others
-        keys = [*(f"failover/views/{other}" for other in others), *(f"failover/lease/{name}" for name in names)]
+        keys = [*map(VIEWS.in_mount, others), *map(LEASES.in_mount, names)]
         for site in via:
             try:
                 held = [
                     held_site
-                    for held_site in self._list_keys(site, f"{mount}/metadata/holds")
+                    for held_site in self._list_keys(site, f"{mount}/metadata/{HOLDS.path}")
                     if held_site in self._settings.sites
                 ]
-                paths = [*keys, *(f"holds/{held_site}" for held_site in held)]
+                paths = [*keys, *map(HOLDS.in_mount, held)]
                 with ThreadPoolExecutor(len(paths) + 1) as pool:
                     reading = pool.submit(self._read_bookings, site)
                     responses = dict(zip(paths, pool.map(lambda path: self._read_key(site, path), paths), strict=True))  # noqa: B023
@@ -214,22 +215,22 @@ class ClusterClient:
             except UnreachableError:
                 continue
             contents = {path: _content(response) for path, response in responses.items()}
-            written = {held_site: _time(responses[f"holds/{held_site}"].part("data", "metadata")) for held_site in held}
+            written = {held_site: _time(responses[HOLDS.in_mount(held_site)].part("data", "metadata")) for held_site in held}
             return SharedState(
-                views={other: _parse(contents[f"failover/views/{other}"], _parse_view) for other in others},
+                views={other: _parse(contents[VIEWS.in_mount(other)], _parse_view) for other in others},
                 holds={
                     held_site: hold
                     for held_site in held
-                    if (hold := _parse(contents[f"holds/{held_site}"], _parse_hold)[0]) is not None
+                    if (hold := _parse(contents[HOLDS.in_mount(held_site)], _parse_hold)[0]) is not None
                 },
-                leases={name: _parse(contents[f"failover/lease/{name}"], _parse_lease) for name in names},
+                leases={name: _parse(contents[LEASES.in_mount(name)], _parse_lease) for name in names},
                 bookings=booked,
                 held_since={held_site: since for held_site, since in written.items() if since is not None},
             )
         return None
 
     def _read_bookings(self, site: str) -> tuple[bookings.Booking, ...] | None:
-        response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{bookings.KEY}")
+        response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{BOOKINGS.path}")
         # A policy from an old backup, or an operator's own, may not allow this read. That must not prevent a failover.
         if response.status == FORBIDDEN:
             return None
@@ -240,9 +241,7 @@ class ClusterClient:
     def _read_takeover_record(self) -> takeover_record.Record | None:
         """Return the takeover record; None if the read has failed."""
         try:
-            response = self._request(
-                self._settings.observer, "GET", f"{self._settings.cluster.mount}/data/{takeover_record.KEY}"
-            )
+            response = self._request(self._settings.observer, "GET", f"{self._settings.cluster.mount}/data/{TAKEOVER.path}")
         except UnreachableError:
             return None
         if response.status == FORBIDDEN:  # as for the bookings

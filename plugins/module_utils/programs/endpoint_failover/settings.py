@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import parse_qs, urlsplit
 
-from ...common import shapes
+from ...common import operations, shapes
 from .errors import SettingsError
 
 MAX_PORT = 65535
@@ -201,7 +201,7 @@ class ClusterLogin:
 
     role_id_file: str
     secret_id_file: str
-    mount: str = "operations"
+    mount: str = operations.MOUNT
     login: str = "approle"
 
 

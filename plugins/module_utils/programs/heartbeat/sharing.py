@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ...common import background, shapes
+from ...common import background, operations, shapes
 from ...common.backup_errors import BackupError
 from ...node_api import settings
 from ...node_api.api import Api
 from .routing import Record
 
-_RECORDS = "operations/data/health/nodes"
 _TIMEOUT = 20.0  # seconds
 
 
@@ -24,8 +23,8 @@ def exchange(node: str, record: Record, others: Iterable[str], directory: Path =
 
     def run() -> dict[str, Record]:
         api = Api(settings.load(directory))
-        api.store(f"{_RECORDS}/{node}", record)
-        records = {name: shapes.parse_or_none(Record, api.record(f"{_RECORDS}/{name}")) for name in others}
+        api.store(operations.HEARTBEATS.data(node), record)
+        records = {name: shapes.parse_or_none(Record, api.record(operations.HEARTBEATS.data(name))) for name in others}
         # Nodes without a valid record are later reported as not sharing their results.
         return {name: found for name, found in records.items() if found}
 

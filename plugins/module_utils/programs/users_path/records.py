@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from typing import NotRequired, TypedDict
 
+from ...common import operations
 from .access import Applied
 
-EXPECTED = "operations/data/ledger/users-path"  # what to check; reconcile/users_path.py writes it
-RESULT = "operations/data/health/users-path"  # what the active node has found
+EXPECTED = operations.USERS_PATH_EXPECTED.data()  # what to check; reconcile/users_path.py writes it
+RESULT = operations.USERS_PATH_RESULT.data()  # what the active node has found
 
 
 class Login(TypedDict):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 
-from ...common import files
+from ...common import files, operations
 from ...node import deployed
 from ...node_api.api import Api
 
-RECORD = "operations/data/health/revisions"
+RECORD = operations.REVISIONS.data()
 
 
 def share(api: Api) -> None:
