@@ -68,7 +68,7 @@ class DeclaredObject:
         access: whether operators need it to log in.
         exact: whether known fields that are not declared are reset to their defaults.
         fields: the known fields of its kind.
-        implied: the inventory declares only its mount. The ledger does not list it.
+        implicit: the inventory declares only its mount. The ledger does not list it.
     """
 
     ident: Ident
@@ -77,7 +77,7 @@ class DeclaredObject:
     access: bool = False
     exact: bool = False
     fields: Table = field(default_factory=dict, repr=False)
-    implied: bool = False
+    implicit: bool = False
 
 
 def api_path(ident: Ident) -> str:

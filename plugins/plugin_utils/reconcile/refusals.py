@@ -29,7 +29,7 @@ def find(declaration: Declaration, written: Collection[Ident] = ()) -> dict[Iden
     objects = {each.ident: each for each in declaration.all_objects({})}
     checked = {*declaration.distinct_policies(), *(ident for ident in written if ident.kind == "policy")}
     mounts = {ident: each.content for ident, each in objects.items() if ident.kind == "mount"}
-    versioned = [place.mount.name for place in places_of(mounts) if place.form is KV_CONFIG]
+    versioned = [place.mount.name for place in places_of(mounts) if place.type is KV_CONFIG]
     found = {ident: policies.refusals(ident.name, objects[ident].content["policy"], versioned) for ident in checked}
     for ident in (ident for ident in objects if ident.kind in (*LOGINS, "config")):
         messages = (*_lasting_operator_login(objects[ident], objects), *_literal_patterns(objects[ident]))

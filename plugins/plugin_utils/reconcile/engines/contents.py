@@ -122,9 +122,9 @@ class Contents:
         """Return the names for the ledger, by kind. A key is listed only once it exists, so that its loss is noticed."""
         if not self._declared:
             return {}
-        applied = (each.ident for each in self.objects if not each.implied and each.ident not in plan.unwritten)
+        applied = (each.ident for each in self.objects if not each.implicit and each.ident not in plan.unwritten)
         idents = {ident for ident in applied if ident.kind != "key" or ident in found.live.present}
-        idents |= (self._still_declared - {each.ident for each in self.objects if each.implied}) | found.plan.removed
+        idents |= (self._still_declared - {each.ident for each in self.objects if each.implicit}) | found.plan.removed
         return {kind: {each.name for each in idents if each.kind == kind} for kind in INNER}
 
     def notes(self, found: Comparison, mounts: Live, removed: Collection[Ident]) -> list[str]:
@@ -140,13 +140,13 @@ class Contents:
             if place.mount in removed
             else f"{ident} is no longer declared. It stays as it is until its mount is removed."
             for ident, place in paths.locate(self._dropped, mounts.mounted).items()
-            if not place.form.folder
+            if not place.type.folder
         ]
         for ident in found.unknown.keys() - found.plan.unwritten.keys():
             error, denied = found.unknown[ident], f"{UNKNOWN}, because the run adds the permission to read it."
             notes.append(f"{ident}: {denied if error.status == FORBIDDEN else error}")
         written = {step.ident: step.after for step in found.plan.steps}
-        for ident in (ident for ident, place in self.places.items() if place.form is paths.PKI_CRL):
+        for ident in (ident for ident, place in self.places.items() if place.type is paths.PKI_CRL):
             settings = {**found.live.content.get(ident, {}), **written.get(ident, {})}
             # Implied settings get their grace period only when they are compared.
             if (ident in found.live.content or revocation.GRACE in settings) and (delay := revocation.delay(settings)):
@@ -166,13 +166,13 @@ class Contents:
             keys.write(server, step.declared, step.after, generate=step.action == "create")
         else:  # a write of a role resets the fields that it omits
             server.write(api_path(step.ident), {**step.after, **step.declared.content})
-        if (place := self.places[step.ident]).form is paths.PKI_CRL:
+        if (place := self.places[step.ident]).type is paths.PKI_CRL:
             revocation.rebuild(server, place)
 
     # --- comparison ----------------------------------------------------------------------------------------------------
 
     def _removable(self, mounts: Live) -> dict[Ident, Place]:
-        return {ident: place for ident, place in paths.locate(self._dropped, mounts.mounted).items() if place.form.folder}
+        return {ident: place for ident, place in paths.locate(self._dropped, mounts.mounted).items() if place.type.folder}
 
     def compare(self, server: Server, mounts: Live) -> Comparison:
         """Compare the objects with those in these mounts and auth methods."""
@@ -180,7 +180,7 @@ class Contents:
         objects = {each.ident: each for each in self.objects}
         existing = paths.locate(objects, mounts.mounted) | removable
         # A mount of the same type can describe the fields of one that does not exist yet.
-        samples = {place.form: place for place in paths.places_of(mounts.mounted)}
+        samples = {place.type: place for place in paths.places_of(mounts.mounted)}
 
         @cache
         def table(place: Place) -> Table:
@@ -188,24 +188,24 @@ class Contents:
 
         @cache
         def listed(place: Place) -> set[Ident]:
-            names = server.names(place.prefix + place.form.folder.rstrip("/")) if place.form.folder else []
-            return {place.ident(place.form.folder + name) for name in names}
+            names = server.names(place.prefix + place.type.folder.rstrip("/")) if place.type.folder else []
+            return {place.ident(place.type.folder + name) for name in names}
 
         def read(ident: Ident) -> None:
-            if ident in objects and (sample := existing.get(ident) or samples.get(self.places[ident].form)):
-                objects[ident], problems = schema.typed(objects[ident], sample.form, table(sample))
+            if ident in objects and (sample := existing.get(ident) or samples.get(self.places[ident].type)):
+                objects[ident], problems = schema.typed(objects[ident], sample.type, table(sample))
                 if problems:
                     found.invalid[ident] = problems
                     return
             if ident in objects:
                 self._check_needs(server, objects[ident], found, exists=ident in existing)
-                objects[ident] = mistakes.without_ignored(self.places[ident].form, objects[ident])
+                objects[ident] = mistakes.without_ignored(self.places[ident].type, objects[ident])
             if ident in existing:
                 found.live.present.update(listed(existing[ident]))
                 if (content := _read(server, ident, existing[ident], objects.get(ident))) is not None:
                     found.live.present.add(ident)
                     found.live.content[ident] = content
-            if ident in objects and objects[ident].implied:
+            if ident in objects and objects[ident].implicit:
                 objects[ident] = revocation.completed(objects[ident], found.live.content.get(ident, {}))
 
         found.unknown.update(server.try_each([*objects, *removable], read)[1])
@@ -217,7 +217,7 @@ class Contents:
         steps = [_as_shown(step, found) for step in plan.steps]
         found.conflicts = {step.ident: each for step in steps if (each := _changes_of_a_key(step))} | found.conflicts
         # Settings exist as soon as their mount does, so they do not count as adopted.
-        adopted = [each for each in plan.adopted if each.kind == "key" or self.places[each].form.folder]
+        adopted = [each for each in plan.adopted if each.kind == "key" or self.places[each].type.folder]
         reasons = {ident: Reason(Why.CONFLICT, f"{ident}: {' '.join(each)}") for ident, each in found.conflicts.items()}
         found.plan = replace(plan, steps=steps, adopted=adopted, kept=[]).without(reasons)
         return found
@@ -226,8 +226,8 @@ class Contents:
         arguments = (server if exists else None, self.places[item.ident], item.content, self._declared)
         if messages := list(needs.missing_issuer(*arguments)):
             found.conflicts[item.ident] = messages
-        form, given = self.places[item.ident].form, self._declared[item.ident]
-        if messages := [*mistakes.find(form, given), *needs.missing_cluster(*arguments)]:
+        object_type, given = self.places[item.ident].type, self._declared[item.ident]
+        if messages := [*mistakes.find(object_type, given), *needs.missing_cluster(*arguments)]:
             found.refused[item.ident] = [about(item.ident, each) for each in messages]
 
     def _check_key(self, item: DeclaredObject, found: Comparison) -> None:
@@ -241,14 +241,14 @@ class Contents:
         else:
             place = self.places[ident]
             too_short = needs.short_mount_lifetime(place, item.content, self._declared)
-            for message in (*too_short, *mistakes.split_subject(place.form, self._declared[ident])):
+            for message in (*too_short, *mistakes.split_subject(place.type, self._declared[ident])):
                 found.refused.setdefault(ident, []).append(about(ident, message))
 
 
 def _read(server: Server, ident: Ident, place: Place, declared: DeclaredObject | None) -> Mapping[str, Any] | None:
     if declared and ident.kind == "key":
         return keys.read(server, place, declared)
-    if place.form.folder:
+    if place.type.folder:
         return server.read(api_path(ident))
     response = retry(  # settings always exist, so HTTP 404 is an error
         lambda: server.request("GET", api_path(ident)),

@@ -9,7 +9,7 @@ from ..fields import TOKEN, normalised
 from ..objects import DeclaredObject, Ident, about
 from ..operator_clients import listed
 from . import certificates, revocation
-from .paths import CERTIFICATE, FORBIDDEN, NAME_RULE, PKI_CA, PKI_CRL, PKI_ROLE, PKI_TIDY, SSH_ROLE, Form, places_of
+from .paths import CERTIFICATE, FORBIDDEN, NAME_RULE, PKI_CA, PKI_CRL, PKI_ROLE, PKI_TIDY, SSH_ROLE, ObjectType, places_of
 
 _RECIPE = "For other paths, see docs/engines.md#manage-other-paths."
 
@@ -25,23 +25,23 @@ def read(mount: DeclaredObject, given: Json) -> tuple[list[DeclaredObject], list
     """
     places, objects, problems = places_of({mount.ident: mount.content}), [], []
     for path, settings in given.items():
-        place = next((each for each in places if each.form.matches(str(path))), None)
+        place = next((each for each in places if each.type.matches(str(path))), None)
         if not place:
-            valid = ", ".join(each.form.path.replace("+", "<name>") for each in places) or "none"
-            is_name = any("+" in each.form.path and str(path).startswith(each.form.path.rstrip("+")) for each in places)
+            valid = ", ".join(each.type.path.replace("+", "<name>") for each in places) or "none"
+            is_name = any("+" in each.type.path and str(path).startswith(each.type.path.rstrip("+")) for each in places)
             advice = f"{NAME_RULE} Rename it." if is_name else _RECIPE
             problems.append(about(mount.ident, f"`objects` has {path!r}, but this type accepts: {valid}. {advice}"))
             continue
-        content, found = _content(place.form, {} if settings is None else settings)
-        content = revocation.with_defaults(content) if place.form is PKI_CRL else content
-        item = DeclaredObject(place.ident(path), content, fields=TOKEN if place.form is CERTIFICATE else {})
-        problems += [about(item.ident, each) for each in found or _problems(place.form, item)]
+        content, found = _content(place.type, {} if settings is None else settings)
+        content = revocation.with_defaults(content) if place.type is PKI_CRL else content
+        item = DeclaredObject(place.ident(path), content, fields=TOKEN if place.type is CERTIFICATE else {})
+        problems += [about(item.ident, each) for each in found or _problems(place.type, item)]
         objects.append(item)
-    objects += [revocation.implied(each) for each in places if each.form is PKI_CRL and PKI_CRL.path not in given]
+    objects += [revocation.implicit(each) for each in places if each.type is PKI_CRL and PKI_CRL.path not in given]
     return objects, problems
 
 
-def _content(form: Form, settings: object) -> tuple[dict[str, Any], list[str]]:
+def _content(object_type: ObjectType, settings: object) -> tuple[dict[str, Any], list[str]]:
     """Return the fields of an object. Look for private keys first, because the other messages contain values."""
     if "PRIVATE KEY" in str(settings):
         return {}, ["it contains a private key. Remove that from the inventory, and treat the key as leaked."]
@@ -52,24 +52,24 @@ def _content(form: Form, settings: object) -> tuple[dict[str, Any], list[str]]:
     if refused:
         return {}, [f"it has {refused[0]}, but keys are generated on the server and never leave it. Remove that field."]
     allowed = {name: value for name, value in settings.items() if name not in FORBIDDEN}
-    return normalised(allowed, TOKEN if form is CERTIFICATE else {})
+    return normalised(allowed, TOKEN if object_type is CERTIFICATE else {})
 
 
-def _problems(form: Form, item: DeclaredObject) -> Iterator[str]:
+def _problems(object_type: ObjectType, item: DeclaredObject) -> Iterator[str]:
     content = item.content
-    if form is CERTIFICATE:
+    if object_type is CERTIFICATE:
         yield from constraints.of_token(content)
         yield from _of_certificate(item.ident, content)
-    elif form is PKI_CA:
+    elif object_type is PKI_CA:
         yield from _of_root(content)
-    elif form is PKI_TIDY:
+    elif object_type is PKI_TIDY:
         turned_on = [name for name, value in content.items() if same(True, value)]
         if "enabled" in turned_on and not any(name.startswith("tidy_") for name in turned_on):
             yield "it would tidy nothing. Set tidy_cert_store and tidy_revoked_certs to true."
-    elif form in (PKI_ROLE, SSH_ROLE):
+    elif object_type in (PKI_ROLE, SSH_ROLE):
         if 0 < _seconds(content, "max_ttl") < _seconds(content, "ttl"):
             yield f"ttl is {content['ttl']}, which is longer than max_ttl ({content['max_ttl']}). Correct one of them."
-        yield from _of_ssh_role(content) if form is SSH_ROLE else ()
+        yield from _of_ssh_role(content) if object_type is SSH_ROLE else ()
 
 
 def _of_root(root: Json) -> Iterator[str]:

@@ -24,7 +24,7 @@ def pki_mounts(server: Server, objects: Collection[DeclaredObject], before: Mapp
         before: the last result, without the mounts that were replaced since. It is kept for a mount that cannot be read.
     """
     places, found = declared_places(objects), {}
-    for settings in (each for each in objects if each.ident in places and places[each.ident].form is PKI_CRL):
+    for settings in (each for each in objects if each.ident in places and places[each.ident].type is PKI_CRL):
         mount = places[settings.ident].mount
         if last := before.get(mount.name):
             found[mount.name] = last

@@ -51,9 +51,9 @@ def read(server: Server, place: Place, item: DeclaredObject) -> Json | None:
     Raises:
         RefusedError: it is not known whether the key exists.
     """
-    if place.form is PKI_CA:
+    if place.type is PKI_CA:
         found = _pki(server, place.prefix, item.content)
-    elif place.form is SSH_CA:
+    elif place.type is SSH_CA:
         found = _ssh(server, place.prefix, item.content)
     else:
         found = server.read(api_path(item.ident))

@@ -14,7 +14,7 @@ from ..field_types import is_empty
 from ..objects import DeclaredObject, about
 from ..operator_clients import listed
 from . import keys, revocation
-from .paths import PKI_CA, PKI_CRL, PKI_ROLE, SSH_ROLE, Form, declared_places
+from .paths import PKI_CA, PKI_CRL, PKI_ROLE, SSH_ROLE, ObjectType, declared_places
 
 # Source: parseKeyUsages and parseExtKeyUsagesValue in pki/path_roles.go of OpenBao. They ignore case.
 _USAGES = {
@@ -38,31 +38,31 @@ def in_all(objects: Collection[DeclaredObject]) -> list[str]:
     """Return a message for each mistake inside the declared mounts."""
     places = declared_places(objects)
     inner = (each for each in objects if each.ident in places)
-    return [about(each.ident, found) for each in inner for found in find(places[each.ident].form, each.content)]
+    return [about(each.ident, found) for each in inner for found in find(places[each.ident].type, each.content)]
 
 
-def find(form: Form, content: Json) -> Iterator[str]:
+def find(object_type: ObjectType, content: Json) -> Iterator[str]:
     """Yield a message for each mistake in the fields of an object, as the inventory has them."""
-    if form in (PKI_CA, PKI_ROLE):
-        yield from _numbers(form, content)
+    if object_type in (PKI_CA, PKI_ROLE):
+        yield from _numbers(object_type, content)
         yield from _unknown_usages(content)
-    elif form is PKI_CRL:
+    elif object_type is PKI_CRL:
         grace = seconds(str(content.get(revocation.GRACE))) or 0
         if same(True, content.get("auto_rebuild")) and grace >= revocation.expiry(content):
             yield f"{revocation.GRACE} is {content[revocation.GRACE]}, which is not shorter than expiry. Remove that field."
-    for name in (name for name in _ignored(form, content) if not is_empty(content[name])):
+    for name in (name for name in _ignored(object_type, content) if not is_empty(content[name])):
         yield f"it has {name}, which the server ignores in a role of the type {content['key_type']}. Remove that field."
 
 
-def without_ignored(form: Form, item: DeclaredObject) -> DeclaredObject:
+def without_ignored(object_type: ObjectType, item: DeclaredObject) -> DeclaredObject:
     """Leave out the fields that the server does not store. Each run would write them again, and so be refused."""
-    ignored = _ignored(form, item.content)
+    ignored = _ignored(object_type, item.content)
     return replace(item, content={name: value for name, value in item.content.items() if name not in ignored})
 
 
-def split_subject(form: Form, content: Json) -> Iterator[str]:
+def split_subject(object_type: ObjectType, content: Json) -> Iterator[str]:
     """Yield a message for each text that would become several values in the subject of a CA that is generated now."""
-    for name in keys.SUBJECT if form is PKI_CA else ():
+    for name in keys.SUBJECT if object_type is PKI_CA else ():
         if isinstance(text := content.get(name), str) and "," in text:
             one, several = (json.dumps(each, ensure_ascii=False) for each in ([text], listed(text)))
             yield (
@@ -71,16 +71,16 @@ def split_subject(form: Form, content: Json) -> Iterator[str]:
             )
 
 
-def _ignored(form: Form, content: Json) -> list[str]:
-    names = list(content) if form is SSH_ROLE else []
+def _ignored(object_type: ObjectType, content: Json) -> list[str]:
+    names = list(content) if object_type is SSH_ROLE else []
     return [name for name in names if (name not in _OTP if content["key_type"] == "otp" else name in _ONLY_OTP)]
 
 
-def _numbers(form: Form, content: Json) -> Iterator[str]:
+def _numbers(object_type: ObjectType, content: Json) -> Iterator[str]:
     for name in ("common_name", "serial_number", *keys.SUBJECT):
         for each in value if isinstance(value := content.get(name), list) else [value]:
             if isinstance(each, int | float) and not isinstance(each, bool):
-                existing = f' If the CA was generated with this number, write "{each}".' if form is PKI_CA else ""
+                existing = f' If the CA was generated with this number, write "{each}".' if object_type is PKI_CA else ""
                 yield f"{name} is the number {each}, and YAML changes numbers such as 01067. Put it in quotes.{existing}"
 
 

@@ -27,9 +27,9 @@ def missing_issuer(server: Server | None, place: Place, role: Json, declared: De
         declared: the fields of all declared objects.
     """
     name = str(role.get("issuer_ref") or "default")
-    if place.form not in _ISSUERS or name == "default":
+    if place.type not in _ISSUERS or name == "default":
         return
-    ca = _ISSUERS[place.form]
+    ca = _ISSUERS[place.type]
     if name == str(declared.get(Place(place.mount, ca).ident(ca.path), {}).get("issuer_name")):
         return
     issuers = keys.listed(server, f"{place.prefix}issuers") if server else {}
@@ -42,7 +42,7 @@ def missing_issuer(server: Server | None, place: Place, role: Json, declared: De
 
 def missing_cluster(server: Server | None, place: Place, urls: Json, declared: Declared) -> Iterator[str]:
     """Yield a message for each template in config/urls that has no value. The arguments are as for `missing_issuer`."""
-    if place.form is not PKI_URLS or not same(True, urls.get("enable_templating")):
+    if place.type is not PKI_URLS or not same(True, urls.get("enable_templating")):
         return
     ident = place.ident(PKI_CLUSTER.path)
     for template, field in _TEMPLATES.items():
@@ -55,5 +55,5 @@ def missing_cluster(server: Server | None, place: Place, urls: Json, declared: D
 def short_mount_lifetime(place: Place, root: Json, declared: Declared) -> Iterator[str]:
     """Yield a message if the mount would shorten the lifetime of a root CA that is generated now."""
     longest = seconds(str(declared[place.mount]["tune"].get("max_lease_ttl"))) or _DEFAULT_MAX_TTL
-    if place.form is PKI_CA and (seconds(str(root.get("ttl"))) or 0) > longest:
+    if place.type is PKI_CA and (seconds(str(root.get("ttl"))) or 0) > longest:
         yield f"the server would shorten its ttl. Add tune: {{max_lease_ttl: {root['ttl']}}} to the mount."

@@ -21,8 +21,8 @@ Mounts = Mapping[Ident, Mapping[str, Any]]
 
 
 @dataclass(frozen=True, order=True)
-class Form:
-    """A path that an engine has objects at.
+class ObjectType:
+    """A type of object that an engine has, such as the roles of pki, and its path.
 
     Attributes:
         engine: type of the mount or auth method.
@@ -46,7 +46,7 @@ class Form:
         return self.path.removesuffix("+") if self.path.endswith("+") and self.kind != "key" else ""
 
     def matches(self, path: str) -> bool:
-        """Return whether a path inside a mount has this form."""
+        """Return whether a path inside a mount is of this type."""
         return bool(re.fullmatch(self.path.replace("+", _NAME), path))
 
 
@@ -58,26 +58,38 @@ _REVOKING = (
     ("revoke", "update"),
     ("crl/rotate", "read"),
 )
-PKI_CA = Form("pki", "root/generate/internal", "key", reads=("config/issuers", "keys/"))
-PKI_ROLE = Form("pki", "roles/+", "object")
-PKI_URLS = Form("pki", "config/urls", "object", reads=("config/cluster",))
-PKI_CLUSTER = Form("pki", "config/cluster", "object")
-PKI_CRL = Form("pki", "config/crl", "object", runbooks=_REVOKING)  # each declared pki mount has it
-PKI_TIDY = Form("pki", "config/auto-tidy", "object")
-SSH_CA = Form("ssh", "config/ca", "key", reads=("issuers/",))
-SSH_ROLE = Form("ssh", "roles/+", "object", reads=("issuers/",))
-TRANSIT_KEY = Form("transit", "keys/+", "key", writes=("keys/+/config",))
-KV_CONFIG = Form("kv-v2", "config", "object")
-CERTIFICATE = Form("cert", "certs/+", "certs")
-FORMS = (PKI_CA, PKI_URLS, PKI_CLUSTER, PKI_CRL, PKI_TIDY, PKI_ROLE, SSH_CA, SSH_ROLE, TRANSIT_KEY, KV_CONFIG, CERTIFICATE)
+PKI_CA = ObjectType("pki", "root/generate/internal", "key", reads=("config/issuers", "keys/"))
+PKI_ROLE = ObjectType("pki", "roles/+", "object")
+PKI_URLS = ObjectType("pki", "config/urls", "object", reads=("config/cluster",))
+PKI_CLUSTER = ObjectType("pki", "config/cluster", "object")
+PKI_CRL = ObjectType("pki", "config/crl", "object", runbooks=_REVOKING)  # each declared pki mount has it
+PKI_TIDY = ObjectType("pki", "config/auto-tidy", "object")
+SSH_CA = ObjectType("ssh", "config/ca", "key", reads=("issuers/",))
+SSH_ROLE = ObjectType("ssh", "roles/+", "object", reads=("issuers/",))
+TRANSIT_KEY = ObjectType("transit", "keys/+", "key", writes=("keys/+/config",))
+KV_CONFIG = ObjectType("kv-v2", "config", "object")
+CERTIFICATE = ObjectType("cert", "certs/+", "certs")
+OBJECT_TYPES = (
+    PKI_CA,
+    PKI_URLS,
+    PKI_CLUSTER,
+    PKI_CRL,
+    PKI_TIDY,
+    PKI_ROLE,
+    SSH_CA,
+    SSH_ROLE,
+    TRANSIT_KEY,
+    KV_CONFIG,
+    CERTIFICATE,
+)
 
 
 @dataclass(frozen=True, order=True)
 class Place:
-    """A form in one mount or auth method."""
+    """A type of object in one mount or auth method."""
 
     mount: Ident
-    form: Form
+    type: ObjectType
 
     @property
     def prefix(self) -> str:
@@ -86,18 +98,18 @@ class Place:
 
     def ident(self, path: str) -> Ident:
         """Return the identity of the object at a path inside the mount."""
-        if self.form is CERTIFICATE:
-            return Ident(self.form.kind, f"{self.mount.name}/{path.removeprefix(self.form.folder)}")
-        return Ident(self.form.kind, self.prefix + path)
+        if self.type is CERTIFICATE:
+            return Ident(self.type.kind, f"{self.mount.name}/{path.removeprefix(self.type.folder)}")
+        return Ident(self.type.kind, self.prefix + path)
 
 
 def places_of(mounts: Mounts) -> list[Place]:
     """Return the places that declared or live mounts and auth methods have because of their types."""
     return [
-        Place(mount, form)
+        Place(mount, object_type)
         for mount, content in mounts.items()
-        for form in FORMS
-        if mount.kind == ("auth" if form is CERTIFICATE else "mount") and form.engine == _engine(content)
+        for object_type in OBJECT_TYPES
+        if mount.kind == ("auth" if object_type is CERTIFICATE else "mount") and object_type.engine == _engine(content)
     ]
 
 
@@ -109,7 +121,7 @@ def locate(idents: Iterable[Ident], mounts: Mounts) -> dict[Ident, Place]:
         for ident in idents
         if ident.kind in INNER
         for place in places
-        if api_path(ident).startswith(place.prefix) and place.form.matches(api_path(ident).removeprefix(place.prefix))
+        if api_path(ident).startswith(place.prefix) and place.type.matches(api_path(ident).removeprefix(place.prefix))
     }
 
 
@@ -127,10 +139,10 @@ def misplaced(objects: Iterable[DeclaredObject], mounts: Mounts) -> dict[Ident, 
 
 def paths_of_runs(objects: Collection[DeclaredObject]) -> set[str]:
     """Return the API paths that runs and health checks use to compare the objects that the inventory names."""
-    objects = [each for each in objects if not each.implied]
+    objects = [each for each in objects if not each.implicit]
     found = {api_path(each.ident) for each in objects}
     for place in declared_places(objects).values():
-        further = (place.form.folder, *place.form.reads, *(_PUBLIC_PKI_PATHS if place.form.engine == "pki" else ()))
+        further = (place.type.folder, *place.type.reads, *(_PUBLIC_PKI_PATHS if place.type.engine == "pki" else ()))
         found |= {place.prefix + path.rstrip("/") for path in further if path}
     return found
 
@@ -157,18 +169,22 @@ def _engine(mount: Mapping[str, Any]) -> str:
 
 
 def _rules(place: Place, *, writes: bool) -> list[str]:
-    form = place.form
-    granted = {path: ["list" if path.endswith("/") else "read"] for path in (form.path, form.folder, *form.reads) if path}
-    if form is PKI_CA:
-        granted[form.path] = []  # it can only be written
-    for path in (form.path, *form.writes) if writes else ():
-        granted[path] = ["create", *granted.get(path, ()), "update", *(["delete"] if form.folder else [])]
+    object_type = place.type
+    granted = {
+        path: ["list" if path.endswith("/") else "read"]
+        for path in (object_type.path, object_type.folder, *object_type.reads)
+        if path
+    }
+    if object_type is PKI_CA:
+        granted[object_type.path] = []  # it can only be written
+    for path in (object_type.path, *object_type.writes) if writes else ():
+        granted[path] = ["create", *granted.get(path, ()), "update", *(["delete"] if object_type.folder else [])]
     if writes:
-        granted |= {path: [capability] for path, capability in form.runbooks}
+        granted |= {path: [capability] for path, capability in object_type.runbooks}
     denied = "\n  denied_parameters = {\n" + "".join(f"    {name} = []\n" for name in FORBIDDEN) + "  }\n"
     return [
         f'path "{place.prefix}{path}" {{\n  capabilities = {json.dumps(capabilities)}\n'
-        f"{denied if form.kind == 'key' and 'update' in capabilities else ''}}}\n"
+        f"{denied if object_type.kind == 'key' and 'update' in capabilities else ''}}}\n"
         for path, capabilities in granted.items()
         if capabilities
     ]

@@ -26,13 +26,13 @@ _TIMEOUT = 90.0  # seconds for a rebuild, which reads each revoked certificate
 Json = Mapping[str, Any]
 
 
-def implied(place: Place) -> DeclaredObject:
+def implicit(place: Place) -> DeclaredObject:
     """Return the settings of a mount that does not declare them. `completed` adds what depends on the server."""
-    return DeclaredObject(place.ident(PKI_CRL.path), {"auto_rebuild": True}, implied=True)
+    return DeclaredObject(place.ident(PKI_CRL.path), {"auto_rebuild": True}, implicit=True)
 
 
 def completed(item: DeclaredObject, live: Json) -> DeclaredObject:
-    """Return implied settings that only turn on the rebuilds, and change nothing if these are on already."""
+    """Return implicit settings that only turn on the rebuilds, and change nothing if these are on already."""
     return replace(item, content={} if live.get("auto_rebuild") else _rebuilds(live), exact=False)
 
 

@@ -9,7 +9,7 @@ from ...api.server import Server
 from ..field_types import BOOLEAN, DOCUMENT, DURATION, LIST, NUMBER, PAIRS, FieldType, choice
 from ..fields import TOKEN, Field, Table, normalised, unknown_field
 from ..objects import DeclaredObject
-from .paths import CERTIFICATE, FORBIDDEN, PKI_ROLE, SSH_ROLE, TRANSIT_KEY, Form, Place
+from .paths import CERTIFICATE, FORBIDDEN, PKI_ROLE, SSH_ROLE, TRANSIT_KEY, ObjectType, Place
 
 _KEY_BITS = {"rsa": 2048, "ec": 256}
 _COMMA_SEPARATED = ("allowed_", "alt_names", "cidr_list", "exclude_cidr_list")  # prefixes of texts that are lists
@@ -62,24 +62,26 @@ _JOINED = FieldType(lambda value: ",".join(LIST.parse(value)), lambda text: set(
 
 def table(server: Server, place: Place) -> Table:
     """Return the fields of the objects in a place. Its mount must exist, but the login needs no permission for it."""
-    form = place.form
+    object_type = place.type
     found: dict[str, Field] = {}
-    for path in (form.path, *form.writes):
+    for path in (object_type.path, *object_type.writes):
         # A key gets the fields of its own path only when it is generated.
-        fixed = form.kind == "key" and path == form.path
+        fixed = object_type.kind == "key" and path == object_type.path
         described = server.parameters(place.prefix + path.replace("+", "x"))
         found |= {name: _field(name, each, fixed=fixed) for name, each in described.items() if not each.get("deprecated")}
     return {name: TOKEN.get(name, each) for name, each in found.items() if name not in FORBIDDEN}
 
 
-def typed(item: DeclaredObject, form: Form, fields: Table) -> tuple[DeclaredObject, list[str]]:
+def typed(item: DeclaredObject, object_type: ObjectType, fields: Table) -> tuple[DeclaredObject, list[str]]:
     """Return an object with its fields in the server's forms, and a message for each invalid field."""
     content, problems = normalised(item.content, fields)
     problems += [f"it has {unknown_field(name, fields)}" for name in sorted(content.keys() - fields.keys())]
-    computed = _computed_defaults(form, item.ident.name.rpartition("/")[2], content)
+    computed = _computed_defaults(object_type, item.ident.name.rpartition("/")[2], content)
     content |= {name: computed[name] for name in computed.keys() & content.keys() if not content[name]}
     fields = {name: replace(each, default=computed.get(name, each.default)) for name, each in fields.items()}
-    return replace(item, content=content, fields=fields, exact=form.kind != "key" or form is TRANSIT_KEY), problems
+    return replace(
+        item, content=content, fields=fields, exact=object_type.kind != "key" or object_type is TRANSIT_KEY
+    ), problems
 
 
 def _field(name: str, described: Json, *, fixed: bool) -> Field:
@@ -100,11 +102,11 @@ def _field(name: str, described: Json, *, fixed: bool) -> Field:
     return Field(field.type, None if fixed or name in _NOT_RESET else default, fixed=fixed)
 
 
-def _computed_defaults(form: Form, name: str, content: Json) -> dict[str, Any]:
+def _computed_defaults(object_type: ObjectType, name: str, content: Json) -> dict[str, Any]:
     """Return the values that the server stores in place of an empty one. Its description does not have them."""
-    defaults: dict[Form, dict[str, Any]] = {
+    defaults: dict[ObjectType, dict[str, Any]] = {
         PKI_ROLE: {"key_bits": _KEY_BITS.get(content.get("key_type", "rsa"), 0)},
         SSH_ROLE: {"algorithm_signer": "default", "issuer_ref": "default", "port": 22},
         CERTIFICATE: {"display_name": name},
     }
-    return defaults.get(form, {})
+    return defaults.get(object_type, {})
