@@ -123,9 +123,7 @@ class MeasuredCluster:
     def status(self) -> None:
         """Compare the configuration and list the entities, as the status does."""
         jwt = self.configured.operator_token
-        self.configured.run(
-            self.declared, check_mode=True, find_grants=True, most_entities=STATUS_ENTITIES, login_role="operator", jwt=jwt
-        ).succeeded()
+        self.configured.drift(self.declared, most_entities=STATUS_ENTITIES, login_role="operator", jwt=jwt).succeeded()
 
     def block(self, number: int) -> None:
         """Block a user."""

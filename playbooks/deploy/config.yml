@@ -19,7 +19,7 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Fail if the hosts are reserved for an unfinished migration
+    - name: Check that the hosts are not reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard
@@ -40,4 +40,8 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. To apply the inventory, run this without --check.' if ansible_check_mode
+             else 'The service is configured. To verify it, run egi.secrets.operate.show_drift.' if vault_config_outcome is defined
+             else 'Nothing was configured. The reason is above.' }}
       run_once: true

@@ -43,4 +43,7 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. To install the programs, run this without --check.' if ansible_check_mode
+             else 'The programs for teams are deployed. To verify them, run egi.secrets.operate.show_status.' }}
       run_once: true

@@ -18,8 +18,6 @@
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
-  vars:
-    __vault_config_login_role: configurator
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -27,11 +25,12 @@
         options: { new_backup: bool, generate_keys: bool }
       run_once: true
 
-    - name: Refuse to run during the migration from an old Vault
-      ansible.builtin.fail:
-        msg: The inventory has the group old_vault. Run egi.secrets.deploy.config, which checks the state of the migration first.
+    - name: Check that no migration from an old Vault is in progress
+      ansible.builtin.assert:
+        that: groups['old_vault'] | default([]) | length == 0
+        fail_msg: The inventory has the group old_vault. Run egi.secrets.deploy.config, which checks the state of the migration first.
+        quiet: true
       run_once: true
-      when: groups['old_vault'] | default([]) | length > 0
 
     - name: Validate the auth methods, policies and VOs
       ansible.builtin.import_role:
@@ -55,21 +54,17 @@
                 tasks_from: drop-recipients
               when: vault_config_applied_inventory.compared
 
-            - name: Apply the changes
+            - name: Apply the changes, and print them
               ansible.builtin.import_role:
                 name: vault_config
-                tasks_from: review
+                tasks_from: apply
+              vars:
+                __vault_config_comparing: true  # secrets that cannot be decrypted stay as they are on the server
 
-            - name: Create the keys of teams, and check their approvals
-              ansible.builtin.include_role:
-                name: team_secrets
-                tasks_from: configure
-              when: __vault_config_has_teams
-
-            - name: Allow new keys again after a restore
+            - name: Create the keys of teams, and allow new keys again after a restore
               ansible.builtin.import_role:
                 name: vault_config
-                tasks_from: end-restore
+                tasks_from: finish
 
           always:
             - name: Release the lock
@@ -85,4 +80,8 @@
 
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ 'There are no changes to apply.' if vault_config_outcome is not changed and __vault_config_teams is not changed
+             else 'Nothing was changed. To apply the changes above, run this without --check.' if ansible_check_mode
+             else 'The changes above are applied. To verify the service, run egi.secrets.operate.show_drift.' }}
       run_once: true

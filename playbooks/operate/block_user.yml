@@ -43,11 +43,6 @@
             vault_config_person_why: "{{ why | default('') }}"
             vault_config_person_all_wrapped: "{{ all_wrapped | default(false) | egi.secrets.boolean }}"
 
-        - name: Report the result
-          egi.secrets.show:
-            msg: "{{ vault_config_person_changed.messages }}"
-          run_once: true
-
       always:
         - name: Release the lock
           ansible.builtin.import_role:
@@ -74,3 +69,11 @@
       when:
         - "'vault' in group_names and not ansible_check_mode"
         - new_backup | default(true) | egi.secrets.boolean
+
+    - name: End the run
+      egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. To block the user, run this without --check.' if ansible_check_mode
+             else 'The cluster blocks the user. Read the messages above, and continue with docs/runbooks/block-user.md.' }}
+        then: A node gets the block through Raft when it is back. If another host is back, run this playbook again.
+      run_once: true

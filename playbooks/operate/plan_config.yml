@@ -15,6 +15,7 @@
   gather_facts: false
   vars:
     __vault_config_login_role: "{{ 'egi_secrets_review' if as_job | default(false) | egi.secrets.boolean else 'operator' }}"
+    __differs: "{{ (vault_config_outcome.plan + vault_config_outcome.grants) | length > 0 }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -29,10 +30,9 @@
     - name: Compare the service with the inventory
       ansible.builtin.import_role:
         name: vault_config
-        tasks_from: review
+        tasks_from: plan
       vars:
         __vault_config_for_approval: "{{ plan_file is not defined }}"  # the printed plan is the only one
-      check_mode: true
 
     - name: Warn if the checkout is not up to date
       egi.secrets.applied_inventory:
@@ -51,13 +51,21 @@
       run_once: true
       when: plan_file is defined
 
-    - name: Fail if the service differs from the inventory
-      ansible.builtin.fail:
-        msg: >-
+    - name: Check that the service matches the inventory
+      ansible.builtin.assert:
+        that: not __differs
+        fail_msg: >-
           The service differs from the inventory.
           {{ vault_config_applied_inventory.message if vault_config_applied_inventory.outdated | default(false)
              else 'See the plan above, and docs/runbooks/show-drift.md.' }}
+        quiet: true
       run_once: true
-      when:
-        - fail_on_drift | default(false) | egi.secrets.boolean
-        - (vault_config_outcome.plan + vault_config_outcome.grants) | length > 0
+      when: fail_on_drift | default(false) | egi.secrets.boolean
+
+    - name: End the run
+      egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. After the review of the plan, run egi.secrets.operate.apply_config.' if vault_config_outcome.plan
+             else 'There is nothing to apply, but the plan lists permissions outside the inventory.' if __differs
+             else 'There is nothing to apply.' }}
+      run_once: true

@@ -29,6 +29,7 @@
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: change-person
+      vars: { __vault_config_person_quiet: true }
       check_mode: true
 
     - name: Continue without hosts that are down
@@ -69,13 +70,6 @@
           vars:
             vault_config_person_backup: "{{ backup_taken }}"
 
-        - name: Report the result, and how to undo it
-          egi.secrets.show:
-            msg: "{{ vault_config_person_changed.messages + ([space] if vault_config_person_changed is changed else []) }}"
-          vars:
-            space: The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.
-          run_once: true
-
       always:
         - name: Release the lock
           ansible.builtin.import_role:
@@ -105,6 +99,10 @@
 
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. To remove the user, run this without --check.' if ansible_check_mode
+             else 'The removal is complete. The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.'
+             if vault_config_person_changed | default({}) is changed else 'There was nothing to remove.' }}
         then: >-
           A node gets the removal through Raft when it is back. Its backups still have the user's secrets until they expire.
       run_once: true

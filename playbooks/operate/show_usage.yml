@@ -25,8 +25,8 @@
       register: usage
 
     - name: Print the largest folders
-      egi.secrets.show:
-        msg: "{{ usage.screen + [advice] }}"
+      egi.secrets.end_run:
+        result: "{{ usage.screen + [advice] }}"
       vars:
         advice: >-
           To block a user, run egi.secrets.operate.block_user -e person=<subject>. To delete their folder, see docs/runbooks/remove-user.md.

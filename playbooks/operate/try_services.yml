@@ -14,9 +14,6 @@
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
-  vars:
-    __steps: "{{ [__release_step] + __test_steps + __login_steps + __dyndns_steps }}"
-    __failed_steps: "{{ __steps | selectattr('result', 'eq', 'FAILED') | map(attribute='name') }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
@@ -31,19 +28,9 @@
           ansible.builtin.import_role:
             name: vault_server
             tasks_from: download-release
-
-        - name: Record the result of the download
-          ansible.builtin.set_fact:
-            __release_step:
-              name: Release
-              result: passed
-              text: >-
-                Version {{ vault_version }} from the source {{ vault_server_source }} was
-                {{ 'downloaded and verified' if vault_server_release.fetched else 'verified by an earlier run, and is in the cache' }}.
       rescue:
-        - name: Record the failure of the download
-          ansible.builtin.set_fact:
-            __release_step: { name: Release, result: FAILED, text: "{{ ansible_failed_result.msg }}" }
+        - name: Record the error of the download
+          ansible.builtin.set_fact: { __release_error: "{{ ansible_failed_result.msg }}" }
 
     - name: Test the release
       run_once: true
@@ -54,17 +41,10 @@
             tasks_from: try-release
           vars:
             __vault_config_try_before: report
-          when: __release_step.result == 'passed'
-
-        - name: Record the result of the test
-          ansible.builtin.set_fact:
-            __test_steps: "{{ __vault_config_release_test.steps if __release_step.result == 'passed' else [__no_release] }}"
-          vars:
-            __no_release: { name: Release test, result: not tested, text: "The step 'Release' must pass first." }
+          when: __release_error is undefined
       rescue:
-        - name: Record the failure of the test
-          ansible.builtin.set_fact:
-            __test_steps: [{ name: Release test, result: FAILED, text: "{{ ansible_failed_result.msg }}" }]
+        - name: Record the error of the test
+          ansible.builtin.set_fact: { __test_error: "{{ ansible_failed_result.msg }}" }
 
     - name: Try the identity provider
       run_once: true
@@ -75,14 +55,9 @@
             tasks_from: try-logins
           vars:
             __vault_config_tried_vo: "{{ vo | default('') }}"
-
-        - name: Record the results of the logins
-          ansible.builtin.set_fact:
-            __login_steps: "{{ __vault_config_tried.steps }}"
       rescue:
-        - name: Record the failure of the logins
-          ansible.builtin.set_fact:
-            __login_steps: [{ name: Logins, result: FAILED, text: "{{ ansible_failed_result.msg }}" }]
+        - name: Record the error of the logins
+          ansible.builtin.set_fact: { __login_error: "{{ ansible_failed_result.msg }}" }
 
     - name: Try the DynDNS service
       run_once: true
@@ -94,30 +69,11 @@
           vars:
             __endpoint_failover_tried_name: "{{ dyndns | trim }}"
           when: dyndns is defined
-
-        - name: Record the result of the update
-          ansible.builtin.set_fact:
-            __dyndns_steps: "{{ __endpoint_failover_tried.steps if dyndns is defined else [__not_requested] }}"
-          vars:
-            __not_requested: { name: Dynamic DNS, result: not tested, text: "Add -e dyndns=<generic name>: docs/runbooks/try-services.md." }
       rescue:
-        - name: Record the failure of the update
-          ansible.builtin.set_fact:
-            __dyndns_steps: [{ name: Dynamic DNS, result: FAILED, text: "{{ ansible_failed_result.msg }}" }]
+        - name: Record the error of the update
+          ansible.builtin.set_fact: { __dyndns_error: "{{ ansible_failed_result.msg }}" }
 
-    - name: Show the result of each step, and the proposed lines for the inventory
-      egi.secrets.show:
-        msg: |-
-          {% for step in __steps %}
-          {{ '%-10s  %s: %s' | format(step.result, step.name, step.text.split() | join(' ')) }}
-          {% for line in step.lines | default([]) %}
-                        {{ line }}
-          {% endfor %}
-          {% endfor %}
+    - name: Show the result of each step, and check that all have passed
+      egi.secrets.validate:
+        what: [outside_services.steps]
       run_once: true
-
-    - name: Require that no step has failed
-      ansible.builtin.fail:
-        msg: "These steps have failed: {{ __failed_steps | join(', ') }}. See docs/runbooks/try-services.md."
-      run_once: true
-      when: __failed_steps | length > 0

@@ -34,11 +34,6 @@
             vault_config_person: "{{ person | default('') }}"
             vault_config_person_state: unblocked
 
-        - name: Report the result
-          egi.secrets.show:
-            msg: "{{ vault_config_person_changed.messages }}"
-          run_once: true
-
       always:
         - name: Release the lock
           ansible.builtin.import_role:
@@ -55,3 +50,16 @@
       ansible.builtin.include_role:
         name: user_dns
         tasks_from: follow-cluster
+
+- name: End the unblocking
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'user_dns') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: End the run
+      egi.secrets.end_run:
+        result: >-
+          {{ 'Nothing was changed. To unblock the user, run this without --check.' if ansible_check_mode
+             else 'The cluster does not block the user. Read the messages above, and tell the user to log in again.' }}
+        then: When the host is back, run this playbook again.
+      run_once: true

@@ -58,17 +58,13 @@
       egi.secrets.validate:
         what: [committed_keys.encrypted]
       run_once: true
-      register: __committed_keys
+      register:
+        __later_committed_keys: _task.result.problems | default([])
 
-    - name: Fail if a private key is committed
-      ansible.builtin.fail:
-        msg: "{{ __committed_keys.problems | join('\n') }}"
-      run_once: true
-      when: __committed_keys.problems | length > 0
-
-    - name: Report the result
-      egi.secrets.show:
-        msg: >-
+    - name: End the run
+      egi.secrets.end_run:
+        result: >-
           {{ 'The inventory is accepted, but read the warnings above.' if __checked_input.warned + __checked_members.warned
              else 'No mistake was found.' }} Secrets, TLS files, addresses and hosts were not checked.
       run_once: true
+      check_mode: false  # a committed key also fails a run with --check

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from typing import Any, Literal, TypedDict, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
@@ -48,6 +49,7 @@ class Options(ClusterOptions, LoginOptions):
     subjects: list[str] = ["*"]  # Patterns of the subjects that can log in.
     people: list[Person] = []
     login_role: str = "configurator"
+    quiet: bool = False  # Do not print `messages`.
 
 
 class ActionModule(Operation[Options]):
@@ -61,6 +63,12 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> Result:
+        result = self._change(options)
+        if not options.quiet:
+            terminal.say("\n".join(result["messages"]))
+        return result
+
+    def _change(self, options: Options) -> Result:
         """Find the user, and apply the requested state."""
         state, subjects = options.state, {each["name"]: each["subject"].strip() for each in options.people}
         user = subjects.get(options.person.strip(), options.person.strip())

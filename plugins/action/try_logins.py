@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options impor
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.login import access_token
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import secret_settings
 from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.claims import Settings
-from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.logins import Trial
+from ansible_collections.egi.secrets.plugins.plugin_utils.try_services.logins import LoginTest
 from ansible_collections.egi.secrets.plugins.plugin_utils.users.people import Person
 
 
@@ -53,7 +53,7 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
-        trial = Trial(
+        test = LoginTest(
             binary=options.binary,
             declared=options.declared,
             policy_dir=Path(options.policy_dir),
@@ -62,4 +62,4 @@ class ActionModule(Operation[Options]):
             vo=options.vo.strip(),
             prompt=partial(terminal.say, stderr=True),  # in a pipe, Ansible holds standard output back until it ends
         )
-        return {"changed": False, "steps": list(map(asdict, trial.run()))}
+        return {"changed": False, "steps": list(map(asdict, test.run()))}

@@ -187,7 +187,22 @@ class Configured:
         return self.client(response["auth"]["client_token"])
 
     def run(self, declaration: dict[str, Any] | None = None, *, check_mode: bool = False, **arguments: Any) -> Result:
-        """Run the operation `configure`, with the root token unless there is a `jwt` or `token`."""
+        """Run the action `configure`, with the root token unless there is a `jwt` or `token`."""
+        return self._act("configure", declaration, check_mode=check_mode, **arguments)
+
+    def plan(self, declaration: dict[str, Any] | None = None, **arguments: Any) -> Result:
+        """Run the action `plan_config`, with the same login as `run`."""
+        return self._act("plan_config", declaration, **arguments)
+
+    def drift(self, declaration: dict[str, Any] | None = None, **arguments: Any) -> Result:
+        """Run the action `find_drift`, with the same login as `run`."""
+        return self._act("find_drift", declaration, **arguments)
+
+    def validate(self, declaration: dict[str, Any], **arguments: Any) -> Result:
+        """Run the action `check_config`."""
+        return run_plugin("check_config", declared=declaration, **{"policy_dir": str(self.policy_dir), **arguments})
+
+    def _act(self, action: str, declaration: dict[str, Any] | None, **arguments: Any) -> Result:
         options: dict[str, Any] = {
             "nodes": self.cluster.arguments,
             "ca_file": str(self.cluster.ca_file),
@@ -197,7 +212,7 @@ class Configured:
             "declared": declaration or declared(self.provider),
             "policy_dir": str(self.policy_dir),
         }
-        return run_plugin("configure", check_mode=check_mode, **{**options, **arguments})
+        return run_plugin(action, **{**options, **arguments})
 
 
 def complete(declaration: dict[str, Any]) -> dict[str, Any]:

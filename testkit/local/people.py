@@ -16,4 +16,4 @@ def run_as_operator(service: PersonaService, name: str, **options):
 
 def drift_check(service: PersonaService, **options):
     login = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
-    return service.server.run(service.declared, check_mode=True, find_grants=True, **login, **options).succeeded()
+    return service.server.drift(service.declared, **login, **options).succeeded()

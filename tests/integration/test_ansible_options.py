@@ -35,7 +35,7 @@ def slow(*values):
         (BLOCK, ["--tags", "x"], "without --tags"),
         slow(str(PLAYBOOKS / "operate/show_drift.yml"), ["--skip-tags", "untagged"], "without --tags"),
         slow("egi.secrets.site", ["--skip-tags", "always"], "without --tags"),
-        slow("egi.secrets.operate.validate_inventory", ["--start-at-task", "Report the result"], "skips the checks"),
+        slow("egi.secrets.operate.validate_inventory", ["--start-at-task", "End the run"], "skips the checks"),
         slow(BLOCK, ["--limit", "other"], "without --limit"),
         slow("egi.secrets.operate.show_status", ["--limit", "localhost,other"], "without --limit"),
     ],

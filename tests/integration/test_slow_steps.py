@@ -53,7 +53,7 @@ def block(service, subject):
 def test_the_drift_check_waits_for_the_list_of_entities(service, takes):
     block(service, "first@egi.eu").succeeded()
     takes("LIST identity/entity/id", 100)
-    found = service.run(check_mode=True, find_grants=True).succeeded()
+    found = service.drift().succeeded()
     assert "first@egi.eu" in [each["subject"] for each in found["blocked"]]
 
 

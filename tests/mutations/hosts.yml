@@ -110,9 +110,9 @@
   test: tests/integration/test_ansible_defaults.py::test_no_secret_goes_to_the_journal_even_if_its_task_is_not_hidden
 - fault: plan_config succeeds although Ansible hides who gets access
   promise: docs/runbooks/pull-request.md, Read the plan
-  file: plugins/action/show.py
-  old: if any(map(masking.hides, options.needed))
-  new: if False
+  file: plugins/action/plan_config.py
+  old: if options.for_approval and
+  new: if False and
   test: tests/integration/reconcile/test_playbooks.py::test_a_plan_that_would_hide_a_name_fails_unless_it_is_written_to_a_file
 - fault: A secret in the `settings` of an auth method is shown in the plan
   promise: docs/security.md, "Secrets and Ansible"

@@ -38,7 +38,7 @@
   test: tests/integration/teams/test_hosts.py::test_failed_rotations_never_delete_the_password_version_in_use
 - fault: The tokens of a former member work again when they return
   promise: docs/teams.md, "A member leaves"
-  file: plugins/action/teams.py
-  old: () if self.check_mode else former
+  file: plugins/plugin_utils/teams/upkeep.py
+  old: () if check_mode else former
   new: ()
   test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_permissions_and_tokens_and_their_secrets_are_listed

@@ -41,6 +41,4 @@ ACTIVE, SILENT = {"health": {"sealed": False}, "leader": {"is_self": True}}, {"h
 def test_only_a_cluster_that_waits_for_shares_is_left_unconfigured(servers: list[dict[str, Any]], skipped: bool) -> None:
     hosts = {f"n{number}": {"vault_config_member": {"server": server}} for number, server in enumerate(servers)}
     play: dict[str, Any] = {"hostvars": hosts, "ansible_play_hosts": list(hosts), "groups": {"vault": list(hosts)}}
-    text = variables_of("vault_config")["__vault_config_not_ready"]
-    messages = render(text, role="vault_config", vault_config_issuer="https://provider.test", **play)
-    assert bool(messages) is skipped
+    assert render(variables_of("vault_config")["__vault_config_available"], role="vault_config", **play) is not skipped

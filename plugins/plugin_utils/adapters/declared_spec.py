@@ -1,4 +1,4 @@
-"""The option `declared` of the actions configure and try_logins: the configuration that the inventory declares."""
+"""The option `declared` of several actions: the configuration that the inventory declares."""
 
 from typing import Any
 

@@ -80,8 +80,8 @@ class Operation[Options: BaseOptions = Any](SecretAction[Options]):
         self.variables = task_vars
         self.login = login = login_options.from_environment()
         options = self.read_options()
-        secrets = {login.token, login.jwt, *self.secrets(options)} - {""}
-        for secret in secrets:
+        self._secrets = {login.token, login.jwt, *self.secrets(options)} - {""}
+        for secret in self._secrets:
             masking.register(secret)
         Secret.watchers.add(masking.register)  # for the tokens and shares that the operation gets later
         refused = False
@@ -94,10 +94,15 @@ class Operation[Options: BaseOptions = Any](SecretAction[Options]):
                 refused = True
             except Exception as error:  # catch everything, so that secrets in the message and traceback are masked below
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
-        secrets |= login.agent.issued if login.agent else set()
-        masked: dict[str, Any] = _mask_secrets(_to_builtin_types(result), sorted(secrets, key=len, reverse=True))
+        masked = self.masked(result)
         if refused and self._task.no_log:
             self.warn(masked["msg"])  # no_log hides the result, but the message of a SecretsError has no secret
+        return masked
+
+    def masked[Value](self, value: Value) -> Value:
+        """Return a result, or a text that the operation prints, without the login and without `secrets`."""
+        secrets = self._secrets | (self.login.agent.issued if self.login.agent else set())
+        masked: Value = _mask_secrets(_to_builtin_types(value), sorted(secrets, key=len, reverse=True))
         return masked
 
     def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:

@@ -23,6 +23,7 @@ IF_URGENT = (
     "Anybody whom your change removes still has access. If that is urgent, run egi.secrets.operate.block_user: "
     "docs/runbooks/block-user.md."
 )
+NOTHING_REVOKED = f"Nothing was changed in the logins and policies. {IF_URGENT}"
 
 
 def refuse_unknown_fields(server: Server, plan: Plan, live: Live) -> None:

@@ -40,6 +40,11 @@ def kept_objects(plan: Plan) -> list[str]:
     ]
 
 
+def foreign_objects(idents: Sequence[str]) -> list[str]:
+    """Return one message about the objects that others have created, or none."""
+    return [f"Not created by this project, and not changed: {', '.join(idents)}"] if idents else []
+
+
 def problems(plan: Plan) -> list[str]:
     """Return the messages about the unwritten objects: each cause with its remedy, and then what waits because of it."""
     found = _messages(plan, Why.CONFLICT)

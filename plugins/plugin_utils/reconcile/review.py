@@ -56,6 +56,11 @@ def markdown(
     return f"**This plan is too long, and its end is missing.** `egi.secrets.operate.show_drift` shows all.\n\n{kept}\n"
 
 
+def skipped_secrets(settings: Collection[tuple[str, str]]) -> list[str]:
+    """Return one note about the secret settings that were not compared, or none. Each is an auth path and a key."""
+    return [f"Secrets that were not compared: {', '.join(sorted({key for _, key in settings}))}"] if settings else []
+
+
 def _describe_operator(change: access.OperatorChange, people: Mapping[str, str]) -> str:
     what = "becomes an operator" if change.gains else "is no longer an operator"
     if name := people.get(change.subject):

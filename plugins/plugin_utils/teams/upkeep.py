@@ -1,20 +1,22 @@
-"""Creates the keys of teams, and finds former members whose tokens must be revoked."""
+"""Creates the keys of teams, revokes the tokens of former members, and finds approval bypasses on the server."""
 
 from collections.abc import Sequence
 
 from ...module_utils.errors import ReconcileError
 from ..api.server import Server
 from ..api.transport import Secret
-from ..reconcile import owed
+from ..reconcile import guards, owed
 from ..users import blocks
-from . import objects
+from . import bypass, objects
 from .declaration import Team
 
 
-def policy_texts(server: Server) -> dict[str, str]:
-    """Return name → text of all policies on the server."""
-    response = server.request("LIST", "sys/policies/detailed/acl") or {}
-    return {name: str(each.get("policy") or "") for name, each in response["data"]["key_info"].items()}
+def bypasses(server: Server, teams: Sequence[Team]) -> list[str]:
+    """Return a message for each policy on the server that can bypass an approval."""
+    if not objects.approved_paths(teams):
+        return []
+    policies = (server.request("LIST", "sys/policies/detailed/acl") or {})["data"]["key_info"]
+    return bypass.in_policies(teams, {name: str(policy.get("policy") or "") for name, policy in policies.items()})
 
 
 def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup, *, dry_run: bool) -> list[str]:
@@ -53,7 +55,24 @@ def create_keys(server: Server, teams: Sequence[Team], backup: owed.Backup, *, d
     return missing
 
 
-def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
+def lacking_key(name: str) -> str:
+    """Return the message about a declared key that a restored backup does not have."""
+    return guards.key_after_restore(f"key:{objects.KEYS}/keys/{name}")
+
+
+def revoke_former_members(server: Server, teams: Sequence[Team], *, check_mode: bool) -> list[str]:
+    """Revoke the tokens of people who have left all teams, and return a message for each of them."""
+    former = _former_members(server, teams)
+    for entity in () if check_mode else former:
+        server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
+    return [
+        f"{subject} is in no team any more, and their tokens {'would be' if check_mode else 'were'} revoked. For the "
+        f"secrets to rotate, run egi.secrets.operate.ask_audit -e rotate=true -e path=teams -e person={subject}"
+        for subject in former.values()
+    ]
+
+
+def _former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
     """Return entity id → subject of the users who have used the teams' auth method, and are in no team now."""
     methods = {accessor: each for accessor, each in blocks.logins(server).items() if each.path == objects.AUTH}
     current = {each.key(subject) for each in methods.values() for subject in objects.members(teams).values()}

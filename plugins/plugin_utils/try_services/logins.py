@@ -30,7 +30,7 @@ _NO_RESPONSE = "The temporary server did not respond. It may be waiting for the 
 
 
 @dataclass(frozen=True)
-class Trial:
+class LoginTest:
     """Tries the logins of an inventory on a temporary server. It knows no address of the real service.
 
     Attributes:

@@ -1,10 +1,10 @@
 """The result of a step, as the playbook prints it."""
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-PASSED, FAILED, NOT_TESTED = "passed", "FAILED", "not tested"  # the playbook uses the same words
+PASSED, FAILED, NOT_TESTED = "passed", "FAILED", "not tested"
 
 
 @dataclass(frozen=True)
@@ -22,6 +22,15 @@ class Step:
     result: str
     text: str
     lines: Sequence[str] = ()
+
+
+def table(steps: Iterable[Step]) -> str:
+    """Return one line for each step, followed by its proposed lines."""
+    rows = []
+    for step in steps:
+        rows.append(f"{step.result:10}  {step.name}: {' '.join(step.text.split())}")
+        rows += [f"{'':14}{proposed}" for proposed in step.lines]
+    return "\n".join(rows)
 
 
 def line(variable: str, value: object) -> str:

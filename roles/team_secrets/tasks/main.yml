@@ -1,8 +1,7 @@
 # Installs team-watch on each node. The role vault_config writes the teams' mounts, auth roles and policies.
 - name: Validate the teams
-  egi.secrets.teams:
-    validate_only: true
-    teams: "{{ team_secrets_teams }}"
+  egi.secrets.validate:
+    what: [teams.declaration]
   run_once: true
   register: __team_secrets_valid
 
@@ -11,11 +10,9 @@
     name: vault_server
     tasks_from: declare-audit
 
-- name: Require an audit file
-  ansible.builtin.assert:
-    that: vault_server_audit_files | length > 0
-    fail_msg: Teams need a device with a file_path in vault_server_audit_devices, to notice reads of root passwords. Add one.
-    quiet: true
+- name: Check that the node has an audit file
+  egi.secrets.validate:
+    what: [teams.audit_file]
 
 - name: Check that the host is supported
   egi.secrets.platform:

@@ -1,5 +1,6 @@
 # vault_config_person: the user. vault_config_person_state: blocked, unblocked or removed. Sets vault_config_person_changed.
 # vault_config_person_backup: for a removal, the verified backup that can undo it.
+# Prints the result, unless __vault_config_person_quiet is set.
 - name: Block, unblock or remove the user
   egi.secrets.person:
     person: "{{ vault_config_person }}"
@@ -9,6 +10,7 @@
     backup: "{{ vault_config_person_backup | default({}) }}"
     subjects: "{{ __vault_config_all_subjects }}"
     people: "{{ vault_config_operators }}"
+    quiet: "{{ __vault_config_person_quiet | default(false) }}"
   run_once: true
   register: vault_config_person_changed
 

@@ -1,9 +1,7 @@
 # Gives the declared objects to other roles, as vault_config_declared.objects. Contacts no host, and needs no secret and no DNS.
 - name: List the objects that the inventory declares
-  egi.secrets.configure:
-    validate_only: true
+  egi.secrets.check_config:
     declared: "{{ __vault_config_declared }}"
-    policy_dir: "{{ vault_config_policy_dir }}"
   vars:
     __vault_config_comparing: true
     __vault_config_node_addresses: [127.0.0.1]

@@ -17,12 +17,12 @@
     - groups['vault'] is not subset(ansible_play_hosts)
     - ansible_play_hosts_all is not subset(ansible_play_hosts) or lookup('egi.secrets.has_login')
 
-- name: Report why the configuration is skipped
-  ansible.builtin.debug:
-    msg: "{{ __vault_config_not_ready }}"
+- name: Check that the cluster can be configured, and that there is a login
+  egi.secrets.validate:
+    what: [configuration.ready]
   run_once: true
-  when: __vault_config_not_ready | length > 0
+  register: __vault_config_cluster
 
 - name: Configure auth methods, policies, mounts and quotas through the API
   ansible.builtin.include_tasks: configure.yml
-  when: __vault_config_not_ready | length == 0
+  when: __vault_config_cluster.ready

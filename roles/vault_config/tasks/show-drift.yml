@@ -9,19 +9,7 @@
   ansible.builtin.import_tasks: compare.yml
   diff: true
 
-- name: Show objects that site.yml would not change
-  egi.secrets.show:
-    msg: "{{ __vault_config_messages }}"
-  run_once: true
-  when: __vault_config_messages | length > 0
-
-- name: Fail if the configuration differs from the inventory
-  ansible.builtin.fail:
-    msg: "{{ __vault_config_drift | join('\n') }}"
-  run_once: true
-  when: __vault_config_drift | length > 0
-
-- name: Report that nothing differs
-  ansible.builtin.debug:
-    msg: The service is as in the inventory{{ ', as far as it was compared' if vault_config_outcome.not_compared else '' }}.
+- name: Check that nothing differs, and list the objects that site.yml would not change
+  egi.secrets.validate:
+    what: [configuration.drift]
   run_once: true

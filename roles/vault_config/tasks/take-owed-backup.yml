@@ -2,7 +2,7 @@
 # Call it in `always`, because a run that has failed may have revoked something.
 - name: Take the backup that is owed
   vars:
-    __vault_config_owed: "{{ __team_secrets_configured.owed_backup | default('') or vault_config_outcome.owed_backup | default('') }}"
+    __vault_config_owed: "{{ __vault_config_teams.owed_backup | default('') or vault_config_outcome.owed_backup | default('') }}"
     # Backups cannot be deployed before the operators' first login, and their deployment takes the first one.
     __vault_config_is_first_run: "{{ __vault_config_first_login is defined and __vault_config_first_login is not skipped }}"
     __vault_config_backs_up: >-

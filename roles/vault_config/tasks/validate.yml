@@ -11,11 +11,9 @@
              | rejectattr('key', 'in', ['vault_config_web_client_secret', 'vault_config_auth_methods']) | items2dict }}
       run_once: true
 
-    - name: Fail if the identity provider's URL is not set
-      ansible.builtin.assert:
-        that: vault_config_issuer | length > 0
-        fail_msg: "{{ __vault_config_no_issuer }}"
-        quiet: true
+    - name: Check that an identity provider is set
+      egi.secrets.validate:
+        what: [configuration.issuer]
       run_once: true
 
     - name: Validate the auth methods, policies and VOs

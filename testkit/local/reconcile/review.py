@@ -14,5 +14,4 @@ def declared(service, **variables):
 
 
 def as_job(service, declaration, claims=JOB, **options):
-    arguments = {"check_mode": True, "review": True, "find_grants": True, "login_role": REVIEW}
-    return service.server.run(declaration, jwt=service.checkin.token("job", **claims), **arguments | options)
+    return service.server.plan(declaration, jwt=service.checkin.token("job", **claims), login_role=REVIEW, **options)

@@ -303,7 +303,7 @@ def test_low_disk_space_blocks_only_the_writes_of_users(node):
     assert node.writes(service.persona("operator"), "operations/data/holds/a", {"data": SMALL})
     assert node.writes(service.persona("checker"), "operations/data/failover/a", {"data": SMALL})
     assert "SecretsWritesStopped" in [finding.alert for finding in node.todo()]
-    drift = service.server.run(service.declared, check_mode=True, find_grants=True).succeeded()
+    drift = service.server.drift(service.declared).succeeded()
     assert (drift["plan"], drift["grants"]) == ([], [])
 
     node.check()

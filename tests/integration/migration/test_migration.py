@@ -31,8 +31,8 @@ def declaration(old):
 
 
 def target_of(old, product=products.OPENBAO):
-    options = {"declared": declaration(old), "policy_dir": str(POLICIES), "ca_file": "none"}
-    objects = run_plugin("configure", validate_only=True, **options)["objects"]
+    options = {"declared": declaration(old), "policy_dir": str(POLICIES)}
+    objects = run_plugin("check_config", **options)["objects"]
     return Target(product, "2.7.2", objects, ["*@egi.eu"], ["cli"], ISSUER)
 
 

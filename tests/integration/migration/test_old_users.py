@@ -131,7 +131,7 @@ def states(request, people, authority, tmp_path_factory):
     with checkin(authority, *free_ports(1)) as provider:
         login = {"oidc_discovery_url": provider.issuer, "oidc_discovery_ca_pem": authority.ca_file.read_text()}
         declared = declaration(provider, authority, product)
-        listed = run_plugin("configure", validate_only=True, declared=declared, policy_dir=str(POLICIES), ca_file="none")
+        listed = run_plugin("check_config", declared=declared, policy_dir=str(POLICIES))
         target = Target(product, "2.7.2", listed["objects"], ["*@egi.eu"], [CLIENT], provider.issuer)
         with old_server(directory / "old", authority, provider, login, 5) as old:
             users, root = Users(old.cluster, provider), client(old.cluster, old.tokens["root"])
@@ -148,7 +148,7 @@ def states(request, people, authority, tmp_path_factory):
             new.service.run(declared).succeeded()
             seen.applied = users.rights(tokens)
             seen.declared_role = users.reads(users.login("personal.new"))
-            seen.drift = new.service.run(declared, check_mode=True, find_grants=True)
+            seen.drift = new.service.drift(declared)
             close(new, users, tokens, seen, lambda **changes: declaration(provider, authority, product, **changes))
     return seen
 

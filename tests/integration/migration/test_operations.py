@@ -23,9 +23,7 @@ def token_without_policies(cluster, root, provider):
 
 def test_all_migration_modules_work_in_sequence(people, authority, tmp_path, monkeypatch):
     provider, snapshot = Provider(), tmp_path / "old.snap"
-    listed = run_plugin(
-        "configure", validate_only=True, declared=declared(provider), policy_dir=str(POLICIES), ca_file="none"
-    )
+    listed = run_plugin("check_config", declared=declared(provider), policy_dir=str(POLICIES))
     target = {"version": "2.7.2", "objects": listed["objects"]}
     with old_server(tmp_path / "old", authority, provider, {"jwt_validation_pubkeys": [provider.public_key]}, 5) as old:
         token_without_policies(old.cluster, old.tokens["root"], provider)

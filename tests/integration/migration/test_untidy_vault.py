@@ -45,7 +45,7 @@ def untidy(tmp_path_factory, authority):
         root = client(old.cluster, old.tokens["root"])
         old.tokens |= old_vault.add_leftovers(root.request)
         declared = declaration(provider, authority, OPENBAO)
-        listed = run_plugin("configure", validate_only=True, declared=declared, policy_dir=str(POLICIES), ca_file="none")
+        listed = run_plugin("check_config", declared=declared, policy_dir=str(POLICIES))
         target = Target(OPENBAO, "2.7.2", listed["objects"], ["*@egi.eu"], [CLIENT], provider.issuer)
         holder = opened(old, directory / "old.snap")
         yield SimpleNamespace(old=old, root=root, declared=declared, target=target, holder=holder, port=port)
@@ -206,7 +206,7 @@ def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_
             report = run_plugin("close_old_access", **operator).refused()
             assert re.findall(r"(?m)^  (\w+ \S+): .*nobody can log in there", report) == ["Delete auth:ldap"]
         status = run_plugin("read_old_access", until="2099-01-01", **operator)["notes"]
-        plan = new.service.run(untidy.declared, check_mode=True, find_grants=True)
+        plan = new.service.drift(untidy.declared)
         recorded = list(old_access.as_stored(new.root).objects)
         # The manual's steps for an auth method that can never be deleted.
         login = new.root.write("auth/jwt/login", {"role": "configurator", "jwt": operator["jwt"]})

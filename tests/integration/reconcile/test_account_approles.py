@@ -39,7 +39,7 @@ def service(request, tmp_path_factory):
 
 @pytest.fixture
 def apply(service):
-    yield lambda **variables: service.server.run(declared(service, **variables), review=True).succeeded()
+    yield lambda **variables: service.server.run(declared(service, **variables)).succeeded()
     service.server.run(service.declared).succeeded()
 
 
@@ -88,7 +88,7 @@ def test_the_cloud_probe_reads_its_subfolder_and_nothing_else(service, monkeypat
 
 
 def test_the_next_run_changes_nothing(service):
-    again = service.server.run(service.declared, check_mode=True, find_grants=True).succeeded()
+    again = service.server.drift(service.declared).succeeded()
     assert (again["plan"], again["grants"], again["notes"]) == ([], [], [])
 
 
@@ -138,7 +138,7 @@ def test_a_request_cannot_widen_the_limits_or_add_metadata(service):
 
 def test_the_plan_shows_what_the_account_loses_and_gains(service, apply):
     def access(result):
-        lines = [line for line in result["markdown"].splitlines() if "** " in line]
+        lines = [line for line in result["summary"].splitlines() if "** " in line]
         return [line[2:].replace("`", "").replace("**", "").partition(" (policy")[0] for line in lines]
 
     rights = [f"read on {ROLE}/role-id", f"update on {ROLE}/secret-id (with denied_parameters)", f"list, read on {FOLDER}/*"]

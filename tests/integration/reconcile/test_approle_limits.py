@@ -29,8 +29,7 @@ def validate(lab, tmp_path):
             "roles": [*lab["roles"], {"auth": "approle", "name": name, "settings": settings}],
             "service_accounts": [{"name": "ci", "subject": "ci@egi.eu", "approles": list(used)}],
         }
-        nodes = {"nodes": [], "ca_file": ""}
-        return run_plugin("configure", validate_only=True, declared=declared | more, policy_dir=str(tmp_path), **nodes)
+        return run_plugin("check_config", declared=declared | more, policy_dir=str(tmp_path))
 
     return run
 

@@ -163,6 +163,6 @@ def test_the_validation_of_an_inventory_finds_a_misread_field(service):
     given = declared(service.configured.provider)
     given["mounts"].append(pki("pki", {CA: ROOT_CA | {"postal_code": 567}}))
 
-    service.configured.run(given, validate_only=True).succeeded()
+    service.configured.validate(given).succeeded()
 
-    assert "postal_code is the number 567" in service.configured.run(given, validate_only=True, strict=True).refused()
+    assert "postal_code is the number 567" in service.configured.validate(given, strict=True).refused()

@@ -356,7 +356,7 @@ def test_a_mount_and_a_rate_limit_wait_for_a_path_that_somebody_else_has_taken(s
 def test_a_mistake_in_the_inventory_refuses_the_run_and_names_the_urgent_way(service, root, preflight):
     apply_with_carol(service, with_more(service))
 
-    message = service.run(with_more(service, {"wrong": "a/*/b"}), validate_only=preflight).refused()
+    message = (service.validate if preflight else service.run)(with_more(service, {"wrong": "a/*/b"})).refused()
 
     assert message == Mentions("Nothing was changed", "still has access", "block_user")
     assert CAROL in root.read("auth/jwt/role/operator")["bound_claims"]["sub"]

@@ -15,7 +15,7 @@ SHARED = f"secrets/vos/{VO}/shared"
 
 @pytest.fixture
 def apply(service):
-    yield lambda **changes: service.server.run(service.declared | changes, review=True).succeeded()
+    yield lambda **changes: service.server.run(service.declared | changes).succeeded()
     service.server.run(service.declared).succeeded()
 
 
@@ -42,7 +42,7 @@ def test_members_who_become_readers_write_until_their_tokens_expire(service, app
 
     result = apply(vos=vos(service, members="read", writers=["urn:writer"]))
 
-    assert f"role jwt/{VO}, vo/{VO} keep the policy vo-{VO}-write for up to 24 h." in result["markdown"]
+    assert f"role jwt/{VO}, vo/{VO} keep the policy vo-{VO}-write for up to 24 h." in result["summary"]
     assert "block_user" in result["notes"][-1]
     assert (writes(service, command_line), writes(service, web)) == (True, False)
     renewed = service.server.client(command_line).write("auth/token/renew-self", {"increment": "99h"})

@@ -44,6 +44,8 @@ def test_after_a_failed_backup_the_run_revokes_keeps_the_secrets_and_fails(tmp_p
         assert end == Mentions(f"vo:{name}, mount:archive were not deleted or converted", "-e new_backup=false"), output
         assert (root.read(f"auth/jwt/role/{name}"), root.read(f"secrets/vos/{name}/a")) == (None, {"a": "1"})
         assert not root.read("sys/mounts")["archive/"]["options"]
+        assert output.count("## Logins, policies and VOs: ") == 1, output  # both playbooks show their changes as a plan does
+        assert f"`role:jwt/{name}`" in output.partition("- Removed: ")[2].partition("\n")[0], output
 
         output = repository.run(f"{command} -e new_backup=false", 4 if code == 4 else 0, **variables)
 

@@ -76,7 +76,7 @@ def test_existing_tokens_lose_a_withdrawn_permission(service: PersonaService, ch
     def declare(account: dict[str, Any]) -> None:
         declared = service.declared | {"service_accounts": [account]}
         service.server.run(declared, jwt=service.server.operator_token).succeeded()
-        again = service.server.run(declared, check_mode=True, find_grants=True).succeeded()
+        again = service.server.drift(declared).succeeded()
         assert (again["plan"], again["grants"]) == ([], [])
 
     (before,) = service.declared["service_accounts"]

@@ -52,8 +52,8 @@ def test_a_refused_policy_that_the_server_has_does_not_delay_a_revocation(servic
     root.write("sys/policies/acl/own", {"policy": HEREDOC})
     wanted = with_more(service, policies=OWN)
 
-    service.run(wanted, validate_only=True).succeeded()
-    plan = service.run(wanted, check_mode=True, review=True).succeeded()
+    service.validate(wanted).succeeded()
+    plan = service.plan(wanted).succeeded()
     result = service.run(wanted).succeeded()
 
     assert "A run fails at its end: Policy own has a heredoc" in plan["markdown"]
@@ -62,7 +62,7 @@ def test_a_refused_policy_that_the_server_has_does_not_delay_a_revocation(servic
 
 
 def test_the_validation_of_an_inventory_finds_a_refused_policy_without_a_server(service):
-    assert "has a heredoc" in service.run(with_more(service, policies=OWN), validate_only=True, strict=True).refused()
+    assert "has a heredoc" in service.validate(with_more(service, policies=OWN), strict=True).refused()
 
 
 def test_a_template_in_a_comment_hides_no_rule_from_a_plan(service, root):
@@ -70,7 +70,7 @@ def test_a_template_in_a_comment_hides_no_rule_from_a_plan(service, root):
     (service.policy_dir / "odd.hcl").write_text(hidden + 'path "a" { capabilities = ["read"] }')
     more = {"policies": [{"name": "odd", "file": "odd.hcl"}], "roles": [role("approle", "odd", token_policies=["odd"])]}
 
-    plan = service.run(with_more(service, **more), check_mode=True, review=True).succeeded()
+    plan = service.plan(with_more(service, **more)).succeeded()
 
     assert "`hidden`" in plan["markdown"]
 
@@ -141,7 +141,7 @@ def test_a_rule_that_cannot_match_is_refused_unless_the_server_has_it(service, r
 )
 def test_a_rule_that_can_match_is_accepted(service, path):
     write_rule(service, path)
-    service.run(with_more(service, mounts=[ARCHIVE], policies=RULES), validate_only=True, strict=True).succeeded()
+    service.validate(with_more(service, mounts=[ARCHIVE], policies=RULES), strict=True).succeeded()
 
 
 @pytest.mark.parametrize(
@@ -168,7 +168,7 @@ def test_a_vo_with_writers_must_say_what_its_members_may_do(service, root):
         return with_more(service, vos=[{"name": "vo.new", "entitlement": "urn:new", "writers": ["urn:writer"], **more}])
 
     assert "Add `members: read`" in service.run(with_vo()).refused()
-    assert "Add `members: read`" in service.run(with_vo(), validate_only=True, strict=True).refused()
+    assert "Add `members: read`" in service.validate(with_vo(), strict=True).refused()
     assert service.run(with_vo(members="read")).succeeded()["problems"] == []
     assert "Add `members: read`" in service.run(with_vo()).refused()
     assert service.run(with_vo(members="write")).succeeded()["problems"] == []
@@ -180,9 +180,7 @@ def test_a_vo_with_writers_must_say_what_its_members_may_do(service, root):
 
 
 def test_a_huge_name_is_not_printed(service):
-    message = service.run(
-        with_more(service, vos=[{"name": "a" * 5_000_000, "entitlement": "urn:a"}]), validate_only=True
-    ).refused()
+    message = service.validate(with_more(service, vos=[{"name": "a" * 5_000_000, "entitlement": "urn:a"}])).refused()
     assert (len(message) < 1000, "at most 200" in message) == (True, True)
 
 
@@ -193,7 +191,7 @@ def test_a_broken_policy_is_refused_in_linear_time(service, text):
     """With a quadratic search, each of these takes from many minutes to hours."""
     (service.policy_dir / "broken.hcl").write_text(text)
     wanted = with_more(service, policies=[{"name": "broken", "file": "broken.hcl"}])
-    assert "Policy broken" in service.run(wanted, validate_only=True).refused()
+    assert "Policy broken" in service.validate(wanted).refused()
 
 
 def test_a_plan_shows_a_removed_deny_rule_as_a_gain_and_a_new_one_as_a_loss(service, root):
@@ -202,7 +200,7 @@ def test_a_plan_shows_a_removed_deny_rule_as_a_gain_and_a_new_one_as_a_loss(serv
     service.run(wanted).succeeded()
     write_rule(service, "secrets/new")
 
-    plan = service.run(wanted, check_mode=True, review=True).succeeded()["markdown"]
+    plan = service.plan(wanted).succeeded()["markdown"]
 
     assert "**gains** what other rules allow on `secrets/old` (removed deny rule in policy `rules`)" in plan
     assert "**loses** what other rules allow on `secrets/new` (new deny rule in policy `rules`)" in plan

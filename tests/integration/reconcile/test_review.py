@@ -179,12 +179,13 @@ def test_the_job_reads_the_configuration_and_nothing_else(service):
     with pytest.raises(RefusedError, match="403"):
         service.server.client(login["auth"]["client_token"]).read("operations/data/ledger/secrets/")
     vos = [*service.declared["vos"], {"name": "vo.new", "entitlement": "urn:new"}]
-    assert "403" in as_job(service, service.declared | {"vos": vos}, check_mode=False).refused()
+    job = {"jwt": service.checkin.token("job", **JOB), "login_role": REVIEW}
+    assert "403" in service.server.run(service.declared | {"vos": vos}, **job).refused()
 
 
 def test_an_auth_method_is_not_configured_without_its_client_secret(service):
     changed = declared(service, vault_config_web_client_id="other", vault_config_web_client_secret=None)
-    assert "--ask-vault-pass" in service.server.run(changed, review=True).refused()
+    assert "--ask-vault-pass" in service.server.run(changed, secrets_optional=True).refused()
     assert not service.server.run(service.declared, check_mode=True).succeeded()["changed"]
 
 

@@ -243,7 +243,7 @@ def test_secret_settings_are_compared_and_never_shown(own: Configured) -> None:
 def test_a_secret_among_the_settings_is_hidden_with_a_warning(own: Configured) -> None:
     misplaced = with_secret(own, "correct horse")
     misplaced["auth"][-1]["settings"] |= misplaced["auth"][-1].pop("secret_settings")
-    planned, applied = own.run(misplaced, check_mode=True, review=True).succeeded(), own.run(misplaced).succeeded()
+    planned, applied = own.plan(misplaced).succeeded(), own.run(misplaced).succeeded()
     assert '"token_reviewer_jwt": "(hidden)"' in planned["markdown"]
     assert "correct horse" not in planned.output + applied.output
     assert "Move it to `secret_settings`" in " ".join(applied["warnings"])

@@ -158,7 +158,7 @@ def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams,
     )
     try:
         assert teams.service.server.client(teams.service.persona("ada")).read(MASTER)["data"] == {"password": VALUE}
-        (found,) = teams.upkeep(check_mode=True)["bypasses"]
+        found = teams.upkeep(check_mode=True).refused()
         drift = play(teams.service, "egi.secrets.operate.show_drift")
     finally:
         teams.apply()
@@ -190,7 +190,7 @@ def test_an_undeclared_role_that_can_request_approvals_is_found_and_its_use_repo
     configurator.write("auth/approle/role/second", {"token_policies": ["team.infra.master.read"]})
     try:
         ask(teams.service.server.client(teams.service.service("second")))
-        compared = teams.service.server.run(teams.declared(TEAMS), check_mode=True, find_grants=True)
+        compared = teams.service.server.drift(teams.declared(TEAMS))
     finally:
         configurator.delete("auth/approle/role/second")
     assert "gives the policy team.infra.master.read" in compared["grants"][0]

@@ -96,8 +96,8 @@ def test_a_writer_cannot_lower_max_versions(teams):
 
 
 def test_a_second_run_changes_nothing(teams):
-    operator = {"jwt": teams.service.checkin.token(OPERATOR), "login_role": "operator", "find_grants": True}
-    shown = teams.service.server.run(teams.declared(TEAMS), check_mode=True, **operator).succeeded()
+    operator = {"jwt": teams.service.checkin.token(OPERATOR), "login_role": "operator"}
+    shown = teams.service.server.drift(teams.declared(TEAMS), **operator).succeeded()
     assert (shown["plan"], shown["foreign"], shown["grants"]) == ([], [], [])
     assert (teams.apply()["changed"], teams.upkeep(check_mode=True)["bypasses"]) == (False, [])
 

@@ -31,7 +31,7 @@ def test_an_abusive_user_is_found_blocked_and_removed(service):
         return run_plugin(name, **login, **options).succeeded()
 
     def compared():
-        return service.run(check_mode=True, find_grants=True, login_role="operator", jwt=service.operator_token).succeeded()
+        return service.drift(login_role="operator", jwt=service.operator_token).succeeded()
 
     service.run().succeeded()
     ada, root = service.log_in("personal", ADA), service.client()

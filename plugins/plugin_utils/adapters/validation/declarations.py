@@ -2,6 +2,7 @@
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.validation.findings import Findings
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import inventory
@@ -92,6 +93,34 @@ def check_logins(task: Operation) -> Findings:
             "would miss them there. Set it to sub, or empty the group user_dns."
         )
     return Findings(problems)
+
+
+def check_web_client(task: Operation) -> Findings:
+    """Check that the service's own client at Check-in has a secret."""
+    if not task.variable("__vault_config_web") or task.variable("__vault_config_has_web_secret"):
+        return Findings()
+    client = task.variable("vault_config_web_client_id")
+    problem = f"vault_config_web_client_secret is empty, but vault_config_web_client_id is '{client}'."
+    return Findings([f"{problem} Set both, or neither (docs/runbooks/stand-up.md)."])
+
+
+def check_vo_logins(task: Operation) -> Findings:
+    """Say which login the members of VOs cannot use. That is no mistake, so it is no warning either."""
+    product = product_named(task.variable("vault_product"))
+    if not task.variable("vault_config_vos"):
+        return Findings()
+    if not task.variable("__vault_config_web"):
+        terminal.say(
+            "vault_config_web_client_id is empty, so members of VOs can only log in with access tokens that have the claim "
+            f"{task.variable('vault_config_claim')}. Those of EGI Check-in do not. Register a client: "
+            "docs/runbooks/stand-up.md."
+        )
+    elif not product.device_login:
+        terminal.say(
+            f"{product.title} has no login with a device code, so members of VOs need a browser on their machine, or a "
+            "token from the web UI: docs/client.md."
+        )
+    return Findings()
 
 
 def check_limits(task: Operation) -> Findings:
