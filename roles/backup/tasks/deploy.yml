@@ -1,17 +1,30 @@
----
-- name: Skip the backups if this run includes no cluster node
+- name: Report that this run includes no cluster node
+  egi.secrets.show:
+    msg: The backups were not deployed, because this run has no host of the group vault. Backups that are installed continue.
+  run_once: true
   when: __backup_members_in_run | length == 0
-  block:
-    - name: Report that this run includes no cluster node
-      ansible.builtin.debug:
-        msg: The backups were not deployed, because this run has no host of the group vault. Backups that are installed continue.
-      run_once: true
 
-    - name: End the role
-      ansible.builtin.meta: end_role
+- name: Stop here if this run includes no cluster node
+  ansible.builtin.meta: end_role
+  when: __backup_members_in_run | length == 0
 
-- name: Install the program and its timer
-  ansible.builtin.import_tasks: install.yml
+- name: Install the program and its units
+  ansible.builtin.include_role:
+    name: host_program
+  vars:
+    __host_program_spec: "{{ __backup_program }}"
+    __host_program_files: "{{ __backup_directories }}"
+
+- name: In check mode, skip the rest unless all hosts have the backup program
+  ansible.builtin.meta: end_role
+  when:
+    - ansible_check_mode
+    - __backup_in_run | map('extract', hostvars, ['__host_program_account', 'changed']) is any
+      or __backup_library in __backup_in_run | map('extract', hostvars, ['__host_program_written', 'changed_paths']) | flatten
+
+- name: Copy the server's binary to hosts that only store backups
+  ansible.builtin.include_tasks: copy-binary.yml
+  when: __backup_hosts | length > groups['vault'] | length
 
 - name: Update the hosts that have missed a restore of the cluster
   ansible.builtin.import_tasks: missed-restore.yml
@@ -56,11 +69,15 @@
   when: __backup_absent | length > 0
 
 - name: Report new keys that the absent hosts do not have
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: >-
-      {{ inventory_hostname }} has new keys, so it cannot exchange backups with {{ __backup_absent | join(', ') }} until you run
-      egi.secrets.deploy.backup with all hosts.
-  when: __backup_absent | length > 0 and __backup_keys.changed
+      The keys of {{ __backup_new_hosts | join(', ') }} are new, so no backups can be exchanged with {{ __backup_absent | join(', ') }}
+      until you run egi.secrets.deploy.backup with all hosts.
+  vars:
+    __backup_new_hosts: >-
+      {{ __backup_in_run | map('extract', hostvars) | selectattr('__backup_keys', 'changed') | map(attribute='inventory_hostname') }}
+  run_once: true
+  when: __backup_absent | length > 0 and __backup_new_hosts | length > 0
 
 - name: Decide who can decrypt new backups
   ansible.builtin.include_tasks: keep-recipients.yml
@@ -112,6 +129,7 @@
 - name: Enforce the storage quotas and the size limit of the audit log
   ansible.builtin.include_role:
     name: storage_limits
+    rolespec_validate: false  # the preflight has checked its settings
   when: __backup_member
 
 - name: Start the timer
@@ -120,26 +138,22 @@
 
 # Needed after an installation or a restore. If this run is interrupted, the timers take the backup within five minutes.
 - name: Take the first backup
+  ansible.builtin.include_tasks: take.yml
+  register: __backup_first_attempt
   when:
     - not ansible_check_mode
     - __backup_in_run | length > 1 and __backup_members_in_run | length > 0
     - hostvars[__backup_members_in_run | first].__host_program_issued.issued | default({}) | length == __backup_members_in_run | length
-  block:
-    - name: Take a backup now
-      ansible.builtin.include_tasks: take.yml
 
-    - name: Report the first backup
-      ansible.builtin.debug:
-        msg: >-
-          {{ 'The first backup has failed. ' ~ backup_problem if not backup_taken
-             else 'The first backup is taken, but not all hosts can store backups.' if __backup_unreached
-             else 'The first backup is taken and verified.' }}
-      run_once: true
-
-- name: Report hosts that get no backups
+- name: Report the first backup, and hosts that get no backups
   egi.secrets.show:
-    msg: >-
+    msg: "{{ ([] if __backup_first_attempt is skipped else [__backup_outcome]) + ([__backup_warning] if __backup_unreached else []) }}"
+  vars:
+    __backup_outcome: >-
+      {{ 'The first backup has failed. ' ~ backup_problem if not backup_taken
+         else 'The first backup is taken, but not all hosts can store backups.' if __backup_unreached
+         else 'The first backup is taken and verified.' }}
+    __backup_warning: >-
       WARNING: {{ __backup_unreached | join(' ') }} If the receiving host is up, check backup_ssh_port and its firewall, and that its
       sshd and PAM admit the account secrets-backup (docs/backup.md). Then run egi.secrets.deploy.backup.
   run_once: true
-  when: __backup_unreached | length > 0

@@ -1,8 +1,20 @@
 # Takes a backup now, in a play with all hosts that store backups. With backup_take_new false, it only looks for the newest one.
 # Sets backup_taken, a verified backup as `secrets-backup status` lists it, or else {} and backup_problem.
-- name: Compare the recipients with the inventory
-  ansible.builtin.import_tasks: check-recipients.yml
+- name: Compare the recipients on the host that takes the backup with the inventory
+  run_once: true
   when: __backup_take_new and __backup_sender is not defined  # take-where-possible.yml has the warning in its result
+  block:
+    - name: Read who can decrypt new backups
+      ansible.builtin.slurp:
+        src: "{{ __backup_config_dir }}/settings.json"  # it has no secret
+      register: __backup_source_file
+      failed_when: false  # the next task tells a host without backups from a failed read
+
+    - name: Warn if the backup is encrypted to a PGP key that is not in the inventory
+      egi.secrets.show:
+        msg: >-
+          {{ __backup_source_file
+             | egi.secrets.recipient_warnings(inventory_hostname, hostvars[inventory_hostname].vault_cluster_operators | default([])) }}
 
 - name: Take a backup, and send it to the other hosts
   ansible.builtin.shell: |

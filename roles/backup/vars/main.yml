@@ -30,6 +30,16 @@ __backup_program:  # for the role host_program
   units: [secrets-backup.timer, secrets-backup.service]
   login: {role: backup, hosts: "{{ groups['vault'] }}", directory: "{{ __backup_config_dir }}/approle", without: it takes no backups}
   paths: ["{{ __backup_metrics_dir }}", "{{ __backup_config_dir }}"]
+__backup_directories:
+  - {path: "{{ __backup_config_dir }}", state: directory}
+  - {path: "{{ __backup_config_dir }}/.ssh", state: directory}
+  - {path: "{{ __backup_metrics_dir | dirname }}", state: directory}
+  - {path: "{{ __backup_config_dir }}/approle", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
+  - {path: "{{ __backup_config_dir }}/ssh", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
+  - {path: "{{ __backup_state_dir }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
+  - {path: "{{ __backup_state_dir }}/gnupg", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
+  - {path: "{{ backup_directory }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
+  - {path: "{{ __backup_metrics_dir }}", state: directory, owner: "{{ __backup_user }}"}
 
 __backup_hosts: "{{ (groups['vault'] + groups['backup'] | default([])) | unique }}"
 # In `always`, ansible_play_hosts is empty after a task with run_once has failed.

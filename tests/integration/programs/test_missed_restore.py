@@ -24,7 +24,7 @@ def test_only_hosts_that_have_missed_a_restore_get_its_time(tmp_path):
 
     code, output = play_with_mock_backups(tmp_path, hosts, "-e", json.dumps(variables), tmp_path / "play.json")
 
-    assert (code, output.count("accepts the backups of the restored cluster")) == (0, 2)
+    assert (code, output.count("are also accepted by first-restore, second-restore.")) == (0, 1)
     copied = {file.parent.name: float(file.read_text()) for file in tmp_path.glob("*/restore-missed")}
     assert copied == dict.fromkeys(["first-restore", "second-restore"], float((tmp_path / "new-node/restored").read_text()))
 
