@@ -36,4 +36,7 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ '' if ansible_check_mode or not ansible_play_hosts | intersect(groups['vault'])
+             else 'The backup program is deployed. To see the newest backup, run egi.secrets.operate.show_status.' }}
       run_once: true

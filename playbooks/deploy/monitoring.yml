@@ -55,4 +55,7 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ '' if ansible_check_mode
+             else 'The monitoring is deployed. To test the notifications, run egi.secrets.operate.test_alarm.' }}
       run_once: true

@@ -30,4 +30,7 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ '' if ansible_check_mode
+             else 'No job and no unit has failed. To see the state of the service, run egi.secrets.operate.show_status.' }}
       run_once: true

@@ -51,7 +51,7 @@
         name: vault_server
         tasks_from: declare-audit
 
-    - name: Fail if no audit device writes to a file
+    - name: Check that an audit device writes to a file
       ansible.builtin.assert:
         that: vault_server_audit_files | length > 0
         fail_msg: vault_server_audit_devices has no device with a file_path. Search where its devices log to, such as syslog.
@@ -75,21 +75,9 @@
       ignore_unreachable: true
       when: reachability_contact is reachable
 
-    - name: Combine the results of all nodes
+    - name: Print the results of all nodes
       egi.secrets.audit_answer:
         search: "{{ question.search }}"
         lines: *lines
         people: "{{ vault_config_operators | default([]) }}"
       run_once: true
-      register: answer
-
-    - name: Print the search results
-      egi.secrets.show:
-        msg: "{{ answer.screen }}"
-      run_once: true
-
-    - name: Fail if a log could not be read
-      ansible.builtin.fail:
-        msg: "{{ answer.error }}"
-      run_once: true
-      when: answer.error | length > 0

@@ -48,7 +48,7 @@
       run_once: true
       when: ansible_limit is defined
 
-    - name: Fail if the component is still enabled in the inventory
+    - name: Check that the inventory no longer declares the part
       ansible.builtin.assert:
         that: __part_groups[part | default('')] | intersect(group_names) | length == 0
         fail_msg: >-
@@ -66,15 +66,12 @@
         name: "{{ 'monitoring' if part == 'heartbeat' else part }}"
         tasks_from: "{{ 'remove-heartbeat' if part == 'heartbeat' else 'remove' }}"
 
-    - name: Report what was removed and what remains
-      egi.secrets.show:
-        msg: >-
-          {{ ansible_play_hosts | join(', ') }}: {{ part }} is removed{{ ', with its data and keys' if __host_program_wipe
-          else '. Its data and keys stay; -e wipe=true deletes them' }}. Debian's packages stay.
-      run_once: true
-      when: not ansible_check_mode
-
     - name: End the run
       egi.secrets.end_run:
+        result: "{{ '' if ansible_check_mode else removed }}"
         then: When a host is back, run this playbook again.
+      vars:
+        removed: >-
+          {{ ansible_play_hosts | join(', ') }}: {{ part }} is removed{{ ', with its data and keys' if __host_program_wipe
+          else '. Its data and keys stay; -e wipe=true deletes them' }}. Debian's packages stay.
       run_once: true

@@ -28,21 +28,18 @@
         name: backup
         tasks_from: take-where-possible
 
-    - name: Fail if there is no new verified backup
-      ansible.builtin.fail:
-        msg: There is no new verified backup. {{ __backup_attempt.problem }}
-      run_once: true
-      when: not (__backup_attempt.sender if ansible_check_mode else __backup_attempt.name)
-
-    - name: Report the backup
-      egi.secrets.show:
-        msg: "{{ [planned if ansible_check_mode else taken] + __backup_attempt.warnings }}"
-      vars:
-        planned: "{{ __backup_attempt.sender }} would take a backup."
-        taken: The backup {{ __backup_attempt.name }} is taken and verified.
+    - name: Check that there is a new verified backup
+      ansible.builtin.assert:
+        that: (__backup_attempt.sender if ansible_check_mode else __backup_attempt.name) | length > 0
+        fail_msg: There is no new verified backup. {{ __backup_attempt.problem }}
+        quiet: true
       run_once: true
 
     - name: End the run
       egi.secrets.end_run:
+        result: "{{ [planned if ansible_check_mode else taken] + __backup_attempt.warnings }}"
         then: When a host is back, it gets a new backup automatically.
+      vars:
+        planned: "{{ __backup_attempt.sender }} would take a backup."
+        taken: The backup {{ __backup_attempt.name }} is taken and verified.
       run_once: true

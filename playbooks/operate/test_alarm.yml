@@ -30,7 +30,7 @@
         tasks_from: find
       when: node is undefined
 
-    - name: Fail if the selected host is not a node
+    - name: Check that the selected host is a node
       ansible.builtin.assert:
         that: __test_alarm_node in ansible_play_hosts_all
         fail_msg: "node is '{{ __test_alarm_node }}'. Set it to one of {{ ansible_play_hosts_all | join(', ') }}. Nothing was changed."
@@ -52,7 +52,7 @@
       changed_when: false
       check_mode: false
 
-    - name: Fail if the node has no notifications configured
+    - name: Check that the node can send a notification
       ansible.builtin.assert:
         that: __test_alarm_ways.stdout | length > 0
         fail_msg: >-
@@ -73,4 +73,5 @@
           {{ 'Its heartbeat stops, so you must get an alarm after the grace time.' if 'heartbeat' in __test_alarm_ways.stdout else '' }}
           {{ 'The alert SecretsTestAlarm must arrive within three minutes.' if 'node-check' in __test_alarm_ways.stdout else '' }}
           If nothing arrives, see docs/runbooks/test-alarm.md.
+        last: true
       when: not ansible_check_mode

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any, override
 
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import failure_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
@@ -17,13 +18,15 @@ class Options(BaseOptions):
 
 
 class ActionModule(Operation[Options]):
-    """Reads the result of `audit_log`, which each node has registered as `audit_log`. Contacts no host."""
+    """Prints what each node has registered as `audit_log`, and fails if a log could not be read. Contacts no host."""
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
         results = {host["vault_node_id"]: _search_result(host) for host in self.hosts()}
         screen = audit_answer.screen(results, options.search, options.people, options.lines)
-        return {"changed": False, "screen": screen, "error": audit_answer.error(results)}
+        terminal.conclude(screen)
+        error = audit_answer.error(results)
+        return {"changed": False, "screen": screen} | ({"failed": True, "msg": error} if error else {})
 
 
 def _search_result(host: Mapping[str, Any]) -> Mapping[str, Any]:

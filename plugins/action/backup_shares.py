@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators, terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr, option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, GnupgOptions
@@ -21,6 +21,10 @@ _BACKUP_MODULE = "egi.secrets.opened_backup"
 _RETIRED_SHARES = (
     "WARNING: a rekey has retired the shares of this backup, so this rehearsal does not count. When it has ended, run "
     "egi.secrets.operate.take_backup, and rehearse again with the new shares."
+)
+_NOT_RESTORED = (
+    "could not be restored, for the reasons in the result. Correct the cause. Then the operators must run this playbook "
+    "again. Secrets that were already restored are kept."
 )
 
 
@@ -43,7 +47,7 @@ class ActionModule(Operation[Options]):
     Decrypts the operator's shares in memory on the controller. `opened_backup` then sends them through standard input to
     `secrets-backup open` on the host, which requires SSH pipelining. After the last share, that program either verifies that
     the backup can be read, or restores the missing secrets of one folder to the cluster. For the restore, it gets temporary
-    credentials that can only create secrets in this folder. It does not fail if more shares are needed. `message` says how
+    credentials that can only create secrets in this folder. It does not fail if more shares are needed. It prints how
     many are missing and who holds them. Delegate it to the host where the backup is open. In check mode, it decrypts the
     shares, but submits none, and restores nothing.
     """
@@ -75,7 +79,7 @@ class ActionModule(Operation[Options]):
         own = OperatorShares(in_backup.keys, options.gnupg_homes)
         shares = {str(share.index): key.reveal() for share, key in zip(own.selected, own.decrypt(), strict=True)}
         if self.check_mode:
-            return {"changed": bool(shares), "done": False, "message": "No share was submitted.", "not_restored": []}
+            return {"changed": bool(shares), "done": False, "message": "No share was submitted."}
         if shares:
             state = self.run_on_host(_BACKUP_MODULE, {"shares": shares, "retired": retired}, secret=True)
         if not state.get("failed") and state["folder"] and len(state["given"]) >= state["threshold"]:
@@ -101,8 +105,11 @@ class ActionModule(Operation[Options]):
             message = f"{lost_secrets.no_share(in_backup.keys)} {message}"
         if retired and not state["folder"]:
             message = f"{message} {_RETIRED_SHARES}"
-        failed = sorted(state.get("not_restored", {}))
-        return {"changed": bool(shares), "done": state["done"], "message": message + recorded, "not_restored": failed}
+        terminal.conclude(message + recorded)
+        result = {"changed": bool(shares), "done": state["done"], "message": message + recorded}
+        if not_restored := state.get("not_restored"):
+            return result | {"failed": True, "msg": f"{len(not_restored)} of the secrets {_NOT_RESTORED}"}
+        return result
 
     def _record_rehearsal(self, file: str, state: dict[str, Any], keys: KeySet, *, retired: bool) -> str:
         """Record the result of a restore rehearsal in `file`, and return a message for the operator."""

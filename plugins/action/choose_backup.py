@@ -5,6 +5,7 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.common.backup_errors import BackupError
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.service_status import backup_reports
@@ -33,6 +34,9 @@ class ActionModule(Operation[Options]):
         asked = {"folder": options.folder, "before": options.before, "record": options.record}
         given = "".join(f" {values.option(name, value)}" for name, value in asked.items() if value)
         try:
-            return {"changed": False, "folder": folder, "options": given, **to_open(reports, folder, options.before)}
+            chosen = to_open(reports, folder, options.before)
         except BackupError as error:
             return {"failed": True, "msg": f"{error}. Nothing was changed."}
+        if self.check_mode:
+            terminal.conclude(f"The backup would be {chosen['name']} of {chosen['host']}.")
+        return {"changed": False, "folder": folder, "options": given, **chosen}

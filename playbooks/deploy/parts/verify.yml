@@ -24,15 +24,7 @@
         unless_worked: [dyndns-dump.service]  # each dump replaces the oldest one
         last: [secrets-heartbeat.service]
 
-    # The role endpoint_failover has sent a test update in this run, and only warned. That is enough if the cause is a host that is down.
-    - name: Fail if a checker cannot use the DynDNS server
-      ansible.builtin.assert:
-        that: __verify_dyndns_errors | length == 0
-        fail_msg: "{{ __verify_dyndns_errors | join(' ') }}"
-        quiet: true
-      vars:
-        __verify_dyndns_errors: >-
-          {{ groups['vault'] | default([]) | map('extract', hostvars) | map(attribute='endpoint_failover_dyndns_trial', default={})
-             | selectattr('rc', 'defined') | selectattr('rc') | map(attribute='stderr') | unique }}
+    - name: Check that the checkers can use the DynDNS server
+      egi.secrets.validate:
+        what: [verification.dyndns]
       run_once: true
-      when: __reachability_down | intersect(groups['dns'] | default([]) + groups['dyndns'] | default([])) | length == 0

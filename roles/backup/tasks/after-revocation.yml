@@ -1,12 +1,5 @@
 # Takes a backup after access was revoked, so that a restore of the newest backup does not bring that access back.
 # The revocation itself needs only the API. So without SSH, sudo or backups, this warns and does not fail.
-- name: Find the hosts that are down
-  ansible.builtin.include_role:
-    name: reachability
-    tasks_from: find
-    apply: { become: false, ignore_errors: true }  # ansible_become overrides become, and sudo may fail
-  when: reachability_contact is undefined
-
 - name: Take a backup that includes the change
   ansible.builtin.import_tasks: take-where-possible.yml
 

@@ -1,12 +1,5 @@
 # Takes a backup before the secrets of __backup_deleted are deleted, or changed as __backup_change says. Without SSH, sudo or
 # backups, __backup_attempt has no name. The caller must then keep the secrets, and the run fails at its end.
-- name: Find the hosts that are down
-  ansible.builtin.include_role:
-    name: reachability
-    tasks_from: find
-    apply: { become: false, ignore_errors: true }  # ansible_become overrides become, and sudo may fail
-  when: reachability_contact is undefined
-
 - name: Take a backup before the deletion
   ansible.builtin.import_tasks: take-where-possible.yml
 

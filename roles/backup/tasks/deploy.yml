@@ -79,8 +79,17 @@
   run_once: true
   when: __backup_absent | length > 0 and __backup_new_hosts | length > 0
 
-- name: Decide who can decrypt new backups
-  ansible.builtin.include_tasks: keep-recipients.yml
+# The inventory may be old, or lack a key file. So a node that has recipients keeps its own keys in those cases, and gets only the
+# recipients that applied_inventory allows.
+- name: Update the recipients of backups, and read them
+  egi.secrets.drop_recipients:
+    settings_file: "{{ __backup_config_dir }}/settings.json"
+    removed_keys: "{{ vault_config_applied_inventory.removed_keys }}"
+    add: "{{ vault_config_applied_inventory.allowed_recipients }}"
+  register:
+    __backup_kept_recipients: _task.result
+    __later_recipients: hostvars[inventory_hostname].__later_recipients | default([]) + _task.result.problems | default([])
+  failed_when: __backup_kept_recipients.recipients is undefined
   when: __backup_member
 
 - name: Write the cluster's CA, the other hosts' keys and the settings

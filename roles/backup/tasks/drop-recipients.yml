@@ -17,7 +17,10 @@
       The removal of a PGP key was not recorded, so an old inventory could undo it. {{ vault_config_applied_inventory.removals_unknown }}
     __backup_problems: >-
       {{ vault_config_applied_inventory.problems
-         + ([__backup_unrecorded] if vault_config_applied_inventory.removals_unknown and __backup_recipients is changed else []) }}
+         + ([__backup_unrecorded] if vault_config_applied_inventory.removals_unknown and __backup_dropped else []) }}
+    __backup_dropped: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__backup_recipients.changed', default=false) is any }}
+  run_once: true
   when: __backup_problems | length > 0
 
 - name: Find the nodes that may still encrypt backups to a removed key

@@ -64,18 +64,4 @@
     node_bundle: "{{ __backup_valid_keys.content | default('') | b64decode }}"
   delegate_to: "{{ __backup_to_open.host }}"
   run_once: true
-  register: __backup_shares
   when: not ansible_check_mode
-
-- name: Report what was done
-  egi.secrets.show:
-    msg: "{{ __backup_shares.message | default('The backup would be ' ~ __backup_to_open.name ~ ' of ' ~ __backup_to_open.host ~ '.') }}"
-  run_once: true
-
-- name: Fail if a secret could not be restored
-  ansible.builtin.fail:
-    msg: >-
-      {{ __backup_shares.not_restored | length }} of the secrets could not be restored: see the reasons above. Correct the cause. Then the
-      operators must run this playbook again. Secrets that were already restored are kept.
-  run_once: true
-  when: __backup_shares.not_restored | default([]) | length > 0

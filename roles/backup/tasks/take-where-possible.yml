@@ -1,5 +1,12 @@
 # Runs take.yml on the hosts that have SSH, sudo and backups. The other hosts do not fail.
 # Sets __backup_attempt: the `sender`, the `name` of the new verified backup or else the `problem`, and `warnings`.
+- name: Find the hosts that are down
+  ansible.builtin.include_role:
+    name: reachability
+    tasks_from: find
+    apply: { become: false, ignore_errors: true }  # ansible_become overrides become, and sudo may fail
+  when: reachability_contact is undefined
+
 - name: Find the hosts that can take or verify a backup
   ansible.builtin.shell: secrets-backup status > /dev/null && cat {{ __backup_config_dir | quote }}/settings.json  # it has no secret
   changed_when: false

@@ -65,7 +65,7 @@ __backup_binary: >-
   {{ __backup_profile.paths.install_dir ~ '/current/' ~ __backup_profile.binary if __backup_member
      else __backup_library ~ '/' ~ __backup_profile.binary }}
 
-# Who can decrypt new backups: name → PGP key. See keep-recipients.yml.
+# Who can decrypt new backups: name → PGP key.
 __backup_operators: >-
   {{ __backup_kept_recipients.recipients | default({})
      or dict(vault_cluster_operators | map(attribute='name')

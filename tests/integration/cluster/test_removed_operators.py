@@ -236,12 +236,13 @@ def deploy_recipients(clone, nodes, options="", code=0):
     (keep,) = [
         task
         for task in yaml.safe_load((ROOT / "roles/backup/tasks/deploy.yml").read_text())
-        if task.get("ansible.builtin.include_tasks") == "keep-recipients.yml"
+        if "egi.secrets.drop_recipients" in task
     ]
     template = ROOT / "roles/backup/templates/settings.json.j2"
     tasks = [
         {"egi.secrets.applied_inventory": None, "register": "vault_config_applied_inventory"},
-        {"import_role": {"name": "egi.secrets.backup", "tasks_from": "keep-recipients"}, "when": keep["when"]},
+        {"import_role": {"name": "egi.secrets.backup", "tasks_from": "read-restore-time"}},  # for the role's variables
+        keep,
         {
             "template": {"src": str(template), "dest": "{{ __backup_config_dir }}/settings.json"},
             "vars": {"backup_host": {"audit_days": 1}},

@@ -76,7 +76,7 @@ def test_token_search_lists_tokens_that_may_be_stolen(log_dir: Path) -> None:
         env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip
     assert result.returncode == 0, result.stdout + result.stderr
-    output = result.stdout.partition("PLAY RECAP")[0]
+    output = result.stdout.partition("PLAY RECAP")[2]
     assert "vault-ifca is missing from this result" in output
     assert "hmac" not in output
     rows = [line for line in output.splitlines() if f" {ADA} " in line and "owner:" not in line]
@@ -110,7 +110,7 @@ def test_a_log_that_is_not_understood_is_an_error(tmp_path: Path, log: str) -> N
     empty = {"count": 0, "requests": []}
     nodes = [{"name": "one", "audit_log": found.values}, {"name": "two", "audit_log": empty}]
     result = run_plugin("audit_answer", nodes=nodes, search=wanted)
-    assert "one could not be read" in result["error"]
+    assert "one could not be read" in result.refused()
     assert "Nothing was found" not in result["screen"]
 
 
