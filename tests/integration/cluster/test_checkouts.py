@@ -115,21 +115,6 @@ def test_a_removed_operator_is_dropped_from_the_backups_even_if_another_node_fai
     assert recipients()[:2] == [["alice"], ["bob"]]
 
 
-def test_a_run_releases_its_lock_after_an_unexpected_error_in_the_check_of_its_checkout(service, clones):
-    alice, _ = clones
-    alice.set(vault_cluster_operators="no list")
-    commit(alice.folder)
-    take, release = (
-        {"import_role": {"name": "egi.secrets.vault_cluster", "tasks_from": name}} for name in ("lock", "unlock")
-    )
-    tasks = [{"block": [take | {"vars": {"__vault_cluster_checkout": "recorded"}}], "always": [release]}]
-    (alice.folder.parent / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": tasks}]))
-
-    output = alice.run("ansible-playbook ../play.yml", 2, **alice.login())
-
-    assert ("The checkout cannot be checked" in output, lock.read(service.server.client()).lease) == (True, None), output
-
-
 def test_uncommitted_changes_stop_a_run_but_not_a_preview(service, clones):
     alice, _ = clones
     alice.remove_carol()

@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.action import clocks, host_report
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.checkout_check import CheckoutCheck
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.operator_login import Login
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import lock as locks
@@ -105,6 +106,17 @@ def test_a_second_run_is_refused_and_the_first_continues(service: Configured, ot
     assert (again["held"], again["messages"]) == (True, [])
     assert not other.lock(lock_options(service, state="released"))["held"]
     assert lock(service).succeeded()["messages"] == []
+
+
+@pytest.mark.usefixtures("other")  # releases the lock
+def test_the_lock_is_returned_after_any_error_in_the_check_of_the_checkout(
+    service: Configured, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(CheckoutCheck, "run", lambda *_: 1 / 0)
+
+    result = lock(service, checkout="recorded")
+
+    assert ("ZeroDivisionError" in result.refused(), result.values["held"]) == (True, True)
 
 
 def test_a_killed_runs_lock_is_taken_over_at_once_on_its_controller(service: Configured, other: Run) -> None:
