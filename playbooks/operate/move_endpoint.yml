@@ -26,9 +26,10 @@
       run_once: true
 
     - name: Require a DynDNS service
-      ansible.builtin.import_role:
-        name: endpoint_failover
-        tasks_from: require-dyndns
+      egi.secrets.validate:
+        what: [generic_names.movable]
+        note: Nothing was changed.
+      run_once: true
 
     - name: Find the hosts that can be reached
       ansible.builtin.import_role:

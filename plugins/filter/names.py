@@ -20,5 +20,4 @@ class FilterModule:
         return {
             "aliases": generic_names.aliases,
             "movable_names": generic_names.movable_names,
-            "name_problems": generic_names.name_problems,
         }

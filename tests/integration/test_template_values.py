@@ -6,11 +6,11 @@ import subprocess
 import dns.zone
 import pytest
 import yaml
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar, trust_as_template
+from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import inventory
 from testkit.inventories import Inventory
+from testkit.local.plugins import run_plugin
 from testkit.paths import ROOT
 from testkit.system_programs import need
 from testkit.unit.roles import server_templates
@@ -53,11 +53,9 @@ def alertmanager(**variables):
     return yaml.safe_load(text)
 
 
-def accepts_addresses(role, value):
-    tasks = DataLoader().load_from_file(str(ROOT / "roles" / role / "tasks/preflight.yml"), trusted_as_template=True)
-    (task,) = (each for task in tasks for each in task.get("block", [task]) if each["name"] == "Validate the mail addresses")
-    templar = Templar(variables={f"{role}_mail_to": value})
-    return templar.evaluate_conditional(task["ansible.builtin.assert"]["that"])
+def cron_accepts(value):
+    variables = {"endpoint_failover_mail_to": value}
+    return not run_plugin("validate", what=["checker.mail"], task_vars=variables).values.get("failed")
 
 
 @pytest.mark.long
@@ -102,7 +100,7 @@ def test_alertmanager_gets_both_addresses_and_its_sender(addresses):
 )
 def test_addresses_that_would_get_no_mail_are_refused(value, cron, alertmanager):
     problems = Inventory("lab", monitoring_server_mail_to=value).preflight_problems("monitor", "monitoring_server")
-    assert (accepts_addresses("endpoint_failover", value), "monitoring_server_mail_to" not in " ".join(problems)) == (
+    assert (cron_accepts(value), "monitoring_server_mail_to" not in " ".join(problems)) == (
         cron,
         alertmanager,
     )

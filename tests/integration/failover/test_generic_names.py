@@ -51,12 +51,6 @@ def test_without_dyndns_a_generic_name_needs_no_further_settings(tmp_path: Path)
     assert run.returncode == 0, run.stdout + run.stderr
 
 
-def test_without_dyndns_no_name_is_moved(tmp_path: Path) -> None:
-    run = play(tmp_path, "require-dyndns")
-    assert run.returncode != 0
-    assert "cannot move a.test, b.test" in run.stdout
-
-
 @pytest.mark.parametrize(
     ("variables", "expected"),
     [
@@ -67,6 +61,8 @@ def test_without_dyndns_no_name_is_moved(tmp_path: Path) -> None:
         ({"endpoint_names": [{"name": "a.test", "alias": "b.test"}]}, "Supported parameters"),
         (DYNDNS | {"endpoint_secrets": {}}, "has no secret for a.test. Set"),
         (DYNDNS | {"endpoint_address": "127.0.1.1"}, "is a loopback address"),
+        (DYNDNS | {"vault_cluster_ca_file": "/missing/ca.crt"}, "does not exist. Copy the file there"),
+        (DYNDNS | {"endpoint_failover_mail_to": ["a@test", "o'neil@test"]}, "which cron refuses"),
         (DYNDNS, "servers of a.test is empty"),
     ],
 )
