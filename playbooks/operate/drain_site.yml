@@ -50,17 +50,8 @@
         tasks_from: book
       when: __endpoint_failover_books
 
-    - name: End the booking
-      egi.secrets.end_run:
-        then: Its failover checker reads the change when the node is back.
-      run_once: true
-      when: __endpoint_failover_books
-
-    - name: End here if this run only books a downtime
-      ansible.builtin.meta: end_play
-      when: __endpoint_failover_books
-
-    - name: Hold the lock while the service is changed
+    - name: Drain the site now
+      when: not __endpoint_failover_books
       block:
         - name: Take the lock
           ansible.builtin.import_role:
@@ -74,21 +65,16 @@
             tasks_from: drain
 
         - name: Report that the site can be stopped
-          ansible.builtin.debug:
-            msg: >-
+          egi.secrets.show:
+            msg: "{{ site ~ ' can be drained. Nothing was changed.' if ansible_check_mode else drained }}"
+            last: true
+          vars:
+            ends: "{{ endpoint_failover_hold.hold.until }}"
+            drained: >-
               {{ site }} is drained and can be stopped. No generic name points to it, and {{ endpoint_failover_step_down.leader }} is the
               active node. The site is held until {{ '%Y-%m-%d %H:%M:%S UTC' | strftime(ends, utc=true) if ends else 'it is released' }}.
               After the maintenance run egi.secrets.operate.restore_site -e site={{ site }}.
-          vars:
-            ends: "{{ endpoint_failover_hold.hold.until }}"
           run_once: true
-          when: not ansible_check_mode
-
-        - name: Report what would be done
-          ansible.builtin.debug:
-            msg: "{{ site }} can be drained. Nothing was changed."
-          run_once: true
-          when: ansible_check_mode
 
       always:
         - name: Release the lock

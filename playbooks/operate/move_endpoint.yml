@@ -44,11 +44,6 @@
             tasks_from: lock
             rolespec_validate: false
 
-        - name: Read the checkers' reports
-          ansible.builtin.import_role:
-            name: endpoint_failover
-            tasks_from: read-status
-
         - name: Point the generic names to the selected site
           ansible.builtin.import_role:
             name: endpoint_failover

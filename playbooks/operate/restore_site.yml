@@ -68,14 +68,6 @@
             name: endpoint_failover
             tasks_from: nudge
 
-        - name: Report that the site's maintenance has ended
-          ansible.builtin.debug:
-            msg: >-
-              {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. The generic names stay at their current sites while
-              those are available. To move them, run egi.secrets.operate.move_endpoint.
-              {{ __endpoint_failover_booked.messages | join(' ') }}
-          run_once: true
-
       always:
         - name: Release the lock
           ansible.builtin.import_role:
@@ -84,5 +76,9 @@
 
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. The generic names stay at their current sites while
+          those are available. To move them, run egi.secrets.operate.move_endpoint.
+          {{ __endpoint_failover_booked.messages | join(' ') }}
         then: Its failover checker reads the change when the node is back.
       run_once: true

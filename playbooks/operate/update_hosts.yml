@@ -54,12 +54,7 @@
             name: rolling_restart
             tasks_from: read-updates
 
-        - name: Take a snapshot and test it
-          ansible.builtin.import_role:
-            name: rolling_restart
-            tasks_from: snapshot
-
-        - name: Decide on the order of the hosts, standbys first
+        - name: Take a snapshot, test it, and decide on the order of the hosts, standbys first
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: plan
@@ -76,6 +71,7 @@
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: verify
+          when: not ansible_check_mode
 
       always:
         - name: Release the lock

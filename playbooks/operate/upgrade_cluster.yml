@@ -46,18 +46,13 @@
             name: rolling_restart
             tasks_from: prepare
 
-        - name: Take a snapshot and test it
-          ansible.builtin.import_role:
-            name: rolling_restart
-            tasks_from: snapshot
-
-        - name: Decide on the order of the nodes, standbys first
+        - name: Take a snapshot, test it, and decide on the order of the nodes, standbys first
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: plan
 
         # Ansible cannot loop over a block, so these steps are in roles/rolling_restart/tasks/restart-node.yml:
-        #   1. Check that the cluster stays available without the node     check-node.yml
+        #   1. Check that the cluster stays available without the node     drain-node.yml
         #   2. Drain the node's site, and wait for the DNS TTL             drain-node.yml
         #   3. Restart the node, or roll it back if it does not start      restart.yml of the role vault_server
         #   4. Unseal the node, or end the run for the next operator       unseal.yml
@@ -74,6 +69,7 @@
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: verify
+          when: not ansible_check_mode
 
       always:
         - name: Release the lock

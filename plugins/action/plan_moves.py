@@ -23,10 +23,10 @@ class ActionModule(Operation[Options]):
     def operate(self, options: Options) -> dict[str, Any]:
         hosts, site, stopped = self.hosts(), options.to, options.away_from
         report = freshest(moves.checker_reports(hosts)) or {}
+        checker = next((host["inventory_hostname"] for host in hosts if host["site_name"] == report.get("observer")), "")
         if stopped:
-            return {"changed": False, "moves": moves.destinations(report, stopped[0], stopped)}
+            return {"changed": False, "moves": moves.destinations(report, stopped[0], stopped), "checker": checker}
         if problems := moves.move_problems(report, site, options.names):
             return {"failed": True, "msg": f"{' '.join(problems)} Nothing was changed."}
         names = options.names or [name for name, each in report["names"].items() if site in each["candidates"]]
-        checker = next(host["inventory_hostname"] for host in hosts if host["site_name"] == report["observer"])
         return {"changed": False, "moves": {site: names}, "checker": checker}

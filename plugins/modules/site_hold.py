@@ -36,6 +36,32 @@ options:
     type: str
     default: ""
   why: {description: Reason for the hold., type: str, default: ""}
+  verify:
+    description:
+      - With V(held), first check that the other nodes form a quorum, and that other sites can serve the generic names.
+      - With V(released), first wait until the site serves requests and its node has caught up. A held site that is no
+        longer in the inventory is released without this check.
+    type: bool
+    default: false
+  exclusive:
+    description: Fail, and change nothing, if a site of the inventory is held by somebody other than O(by).
+    type: bool
+    default: false
+  patience: {description: Seconds to wait for the conditions of O(verify)., type: float, default: 90.0}
+  generic_names:
+    description: The generic names. The default is C(endpoint_failover_names).
+    type: list
+    elements: dict
+    default: []
+  dns_servers:
+    description: DNS servers of the generic names. The default is C(endpoint_failover_dns_servers).
+    type: list
+    elements: dict
+    default: []
+  checker_settings:
+    description: Settings of the checkers. The default is C(endpoint_failover_check).
+    type: dict
+    default: {}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}

@@ -5,6 +5,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+import yaml
+
+from testkit.paths import ROOT
+
 
 def test_cleanup_keeps_the_running_release_and_its_predecessor(tmp_path):
     installed = ["2.10.0", "2.11.0", "2.11.9", "2.7.2", "2.9.1"]  # 2.11.9 was rolled back
@@ -14,9 +18,10 @@ def test_cleanup_keeps_the_running_release_and_its_predecessor(tmp_path):
             (tmp_path / host / version).mkdir(parents=True)
             (tmp_path / host / version / "bao").touch()
         hosts[host] = {"vault_server_state": {"versions": {"installed": installed, "running": running, "current": running}}}
-    task = {"include_role": {"name": "egi.secrets.vault_server", "tasks_from": "remove-old-releases"}}
+    tasks = yaml.safe_load((ROOT / "roles/rolling_restart/tasks/verify.yml").read_text())
+    (task,) = (task for task in tasks if task["name"] == "Remove all but two releases")
     variables = {
-        "__vault_server_paths": {"install_dir": f"{tmp_path}/{{{{ inventory_hostname }}}}"},
+        "__rolling_restart_profile": {"paths": {"install_dir": f"{tmp_path}/{{{{ inventory_hostname }}}}"}},
         "vault_version": "2.11.0",
     }
     variables |= {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}

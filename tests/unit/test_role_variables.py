@@ -18,12 +18,9 @@ def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any
     )
 
 
-def test_only_holds_placed_by_others_on_current_sites_block_a_restart() -> None:
-    holds = {"infn": {"by": "the rolling restart"}, "ifca": {"by": "bob"}, "iisas": {"by": ""}, "removed": {"by": "bob"}}
-    found = role_variable(
-        "rolling_restart", "decided", rolling_restart_holds={"holds": holds}, ansible_play_hosts=["vault-infn"]
-    )
-    assert (found["own_holds"], list(found["other_holds"])) == (["infn"], ["ifca", "iisas"])
+def test_a_restart_resumes_at_the_site_that_it_has_held() -> None:
+    holds = {"infn": {"by": "the rolling restart"}, "removed": {"by": "the rolling restart"}}
+    assert role_variable("rolling_restart", "decided", rolling_restart_holds={"holds": holds})["own_holds"] == ["infn"]
 
 
 @pytest.mark.parametrize(("product", "releases"), [("openbao", ["2.6.2", "2.7.2"]), ("vault", [])])

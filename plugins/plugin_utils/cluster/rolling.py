@@ -195,3 +195,26 @@ def plan(nodes: Sequence[Node]) -> list[str]:
     if notes:
         lines.append(f"Read the upstream upgrade notes of {', '.join(notes)} first.")
     return lines
+
+
+def rollback_message(rollbacks: Mapping[str, str], unseal_advice: str, playbook: str) -> str:
+    """Return why a rolling restart stops after a rollback, and how to continue it.
+
+    Args:
+        rollbacks: site → why its node was rolled back.
+        unseal_advice: who must submit shares; empty if no node is sealed.
+        playbook: the playbook that continues the restart.
+    """
+    sealed = f"{unseal_advice} Until it is unsealed, the cluster cannot lose another node. " if unseal_advice else ""
+    return (
+        f"{'. '.join(rollbacks.values())}. The other nodes are running, and no further node was restarted. {sealed}Correct "
+        f"the cause and run {playbook} again. It also releases the site {' and '.join(rollbacks)}."
+    )
+
+
+def next_operator_message(sealed: Sequence[str], unseal_advice: str, playbook: str) -> str:
+    """Return who must run `playbook` next, because nodes need their shares. `unseal_advice` names the playbook unseal."""
+    return (
+        f"NOT FINISHED: {unseal_advice.replace('egi.secrets.operate.unseal', playbook)} Their run unseals "
+        f"{' and '.join(sealed)} and continues. Until then, the cluster cannot lose another node."
+    )

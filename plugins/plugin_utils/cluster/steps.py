@@ -1,17 +1,22 @@
 """Which steps the operations on the cluster take, decided from the results that their tasks have collected."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
-from .view import Hold, HostVars, View, field
+from .view import HostVars, View, field
+
+
+class Hold(TypedDict):
+    """The maintenance of a site, as the action site_hold returns it."""
+
+    by: str
 
 
 class RestartDecisions(TypedDict):
     """Decisions of the role rolling_restart."""
 
     own_holds: list[str]  # the sites that an interrupted run has drained, which this run releases
-    other_holds: dict[str, Hold]  # by site name. Each of them forbids a restart
-    read_again: bool  # a server was stopped or sealed when its state was read
+    resume: bool  # a site is drained, or a server was stopped or sealed when its state was read
 
 
 class AbandonedRestore(TypedDict):
@@ -28,20 +33,18 @@ class MembershipHosts(TypedDict):
     participants: list[str]  # members that can be reached, and the host of the next change
 
 
-def restart_decisions(view: View, members: Sequence[HostVars], *, holder: str) -> RestartDecisions:
-    """Decide which holds stop a rolling restart, and what an interrupted run has left to do.
+def restart_decisions(members: Sequence[HostVars], holds: Mapping[str, Hold], *, holder: str) -> RestartDecisions:
+    """Decide what an interrupted rolling restart has left to do.
 
     Args:
-        view: the view of the cluster, with its holds.
         members: variables of the members, with vault_server_state.
+        holds: by site name, including sites that have left the inventory.
         holder: the name under which every rolling restart holds a site.
     """
-    sealed = (field(host.get("vault_server_state"), "server", "health", "sealed") for host in members)
-    return {
-        "own_holds": [site for site, hold in view["held"].items() if hold["by"] == holder],
-        "other_holds": {site: hold for site, hold in view["held"].items() if hold["by"] != holder},
-        "read_again": any(each is not False for each in sealed),
-    }
+    sites = {host["site_name"] for host in members}
+    own_holds = [site for site, hold in holds.items() if site in sites and hold["by"] == holder]
+    all_unsealed = all(field(host.get("vault_server_state"), "server", "health", "sealed") is False for host in members)
+    return {"own_holds": own_holds, "resume": bool(own_holds) or not all_unsealed}
 
 
 def abandoned_restore(view: View, hosts: Sequence[HostVars], *, restore_id: str) -> AbandonedRestore:

@@ -1,4 +1,4 @@
-"""The view of the cluster: which node is active, and which members are sealed, down, absent or held.
+"""The view of the cluster: which node is active, and which members are sealed, down or absent.
 
 Tasks collect results, `cluster_view` combines them, and later tasks act on its fields.
 """
@@ -27,19 +27,6 @@ class NodesResult(TypedDict, total=False):
     skipped: bool
 
 
-class Hold(TypedDict):
-    """The maintenance of a site."""
-
-    by: str
-    why: str
-
-
-class HoldsResult(TypedDict, total=False):
-    """The result of the action site_hold. It has no holds if the task was skipped."""
-
-    holds: dict[str, Hold]
-
-
 class View(TypedDict):
     """The state of the cluster. Lists of members contain Raft node ids.
 
@@ -59,7 +46,6 @@ class View(TypedDict):
     can_settle: NotRequired[bool]  # a majority is up, and every server that does not respond is down
     # No node needs the shares of another operator. Unless all were unsealed, this needs the result of unseal.
     shares_complete: NotRequired[bool]
-    held: NotRequired[dict[str, Hold]]  # by site name, without the sites that have left the inventory
 
 
 def cluster_view(
@@ -69,7 +55,6 @@ def cluster_view(
     *,
     preflight: NodesResult | None = None,
     unseal: NodesResult | None = None,
-    holds: HoldsResult | None = None,
 ) -> View:
     """Combine the results that a run has collected so far.
 
@@ -79,7 +64,6 @@ def cluster_view(
         in_play: ansible_play_hosts.
         preflight: the result of the action preflight; None if it has not run.
         unseal: the result of the action unseal; None if it has not run.
-        holds: the result of the action site_hold; None if it has not run.
     """
     reports = {host: hostvars[host].get("vault_cluster_member") or {} for host in in_play}
     view: View = {
@@ -104,9 +88,6 @@ def cluster_view(
         elif unseal is not None:
             waiting = any(node["sealed"] and node["missing"] > 0 for node in unseal.get("nodes", []))
             view["shares_complete"] = not unseal.get("skipped") and not waiting
-    if holds is not None and "holds" in holds:
-        sites = {hostvars[host]["site_name"] for host in members}
-        view["held"] = {site: hold for site, hold in holds["holds"].items() if site in sites}
     return view
 
 

@@ -7,7 +7,7 @@ Source of the API: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
 
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import asdict, replace
 from datetime import datetime
 from typing import Any
@@ -101,3 +101,14 @@ def release(server: Server, site: str, *, check_mode: bool = False) -> Hold | No
     if before and not check_mode:
         server.delete(HOLDS.data(site))
     return before
+
+
+def held_by_others(holds: Mapping[str, Hold], sites: Collection[str], holder: str) -> list[str]:
+    """Return a message for each of `sites` that somebody other than `holder` holds."""
+    return [
+        f"{site} is held by {hold.by or 'somebody'} ({hold.why or 'no reason given'}). The cluster could lose that site and "
+        "another node at the same time. Nothing was changed. Ask the operator, or release the site first: "
+        f"egi.secrets.operate.restore_site -e site={site}"
+        for site, hold in holds.items()
+        if site in sites and hold.by != holder
+    ]

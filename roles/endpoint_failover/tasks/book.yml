@@ -17,4 +17,5 @@
 - name: Report the site's booked downtimes
   egi.secrets.show:
     msg: "{{ __endpoint_failover_booked.messages }}"
+    last: true
   run_once: true

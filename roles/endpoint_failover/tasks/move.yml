@@ -1,4 +1,6 @@
-# Needs the reports from read-status.yml.
+- name: Read the checkers' reports
+  ansible.builtin.import_tasks: read-status.yml
+
 - name: Check that the names can be moved
   egi.secrets.plan_moves:
     to: "{{ endpoint_failover_to }}"
@@ -15,8 +17,8 @@
 - name: Point the generic names to the selected site
   ansible.builtin.command:
     argv: >-
-      {{ ['runuser', '-u', 'endpoint-failover', '--', '/usr/local/bin/endpoint-failover', 'move', '--to', endpoint_failover_to]
-         + (__endpoint_failover_plan.moves[endpoint_failover_to] | map('regex_replace', '^', '--name=') | list) }}
+      {{ __endpoint_failover_command + ['move', '--to', endpoint_failover_to]
+         + __endpoint_failover_plan.moves[endpoint_failover_to] | map('regex_replace', '^', '--name=') }}
   delegate_to: "{{ __endpoint_failover_plan.checker }}"
   run_once: true
   register: __endpoint_failover_move
@@ -34,7 +36,7 @@
 
 - name: Send a request to each generic name
   ansible.builtin.command:
-    argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, reach]
+    argv: "{{ __endpoint_failover_command + ['reach'] }}"
   delegate_to: "{{ __endpoint_failover_plan.checker }}"
   run_once: true
   register: __endpoint_failover_reach
@@ -44,4 +46,5 @@
 - name: Report which site responds
   egi.secrets.show:
     msg: "{{ __endpoint_failover_reach.stdout_lines }}"
+    last: true
   run_once: true

@@ -5,4 +5,5 @@
   failed_when: false  # a host without a running checker
   check_mode: false
   ignore_unreachable: true
-  when: __endpoint_failover_reached
+  run_once: "{{ not __endpoint_failover_enabled }}"  # without checkers, skip it once and not for each host
+  when: __endpoint_failover_enabled and __endpoint_failover_reached

@@ -7,4 +7,5 @@
   failed_when: false  # it ends with an error if the checker makes no checks
   check_mode: false
   ignore_unreachable: true
-  when: __endpoint_failover_reached
+  run_once: "{{ not __endpoint_failover_enabled }}"  # without checkers, skip it once and not for each host
+  when: __endpoint_failover_enabled and __endpoint_failover_reached

@@ -22,7 +22,6 @@
   register: __endpoint_failover_pruned
 
 - name: Report the cancelled downtimes
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ __endpoint_failover_pruned.messages }}"
   run_once: true
-  when: __endpoint_failover_pruned.messages | length > 0

@@ -16,7 +16,7 @@
     # Starting a new checker stops the running one. The new checker exits after one check.
     - name: Stop the running checker
       ansible.builtin.command:
-        argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, check, --once]
+        argv: "{{ __endpoint_failover_command + ['check', '--once'] }}"
       changed_when: true
       failed_when: false  # the installation may be broken, and a running checker exits by itself within minutes
 

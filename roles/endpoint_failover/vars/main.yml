@@ -1,8 +1,9 @@
 # Derived from the inventory and the state of the hosts. Do not set these variables.
 
+__endpoint_failover_command: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover]
 # For `raw`: this runs repeatedly, and `command` would start another Python on the host each time. `raw` needs
 # ansible_ssh_use_tty false, because with a terminal messages of sudo would be in front of the JSON.
-__endpoint_failover_status_command: runuser -u endpoint-failover -- /usr/local/bin/endpoint-failover status --json --now
+__endpoint_failover_status_command: "{{ __endpoint_failover_command | join(' ') }} status --json --now"
 __endpoint_failover_reached: "{{ reachability_contact | default({}) is reachable }}"
 
 # Settings.

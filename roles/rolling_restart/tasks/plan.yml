@@ -1,4 +1,20 @@
 ---
+- name: Find the nodes with a pending restart
+  egi.secrets.plan_restarts:
+  run_once: true
+  register: __rolling_restart_pending
+
+- name: Take a snapshot and test it
+  ansible.builtin.include_role:
+    name: vault_cluster
+    tasks_from: snapshot
+  vars:
+    vault_cluster_proof_binary: "{{ vault_server_release.path }}"
+    # The version that wrote the data: an older server cannot read it.
+    vault_cluster_snapshot_label: "before-restart-of-{{ __rolling_restart_pending.newest }}"
+  run_once: true
+  when: __rolling_restart_pending.order | length > 0
+
 # Do this after the snapshot, because the generic names may have moved while it was taken.
 - name: Read where the generic names point
   ansible.builtin.import_role:
@@ -8,22 +24,9 @@
 
 - name: Decide on the order of the restarts
   egi.secrets.plan_restarts:
+    show: true
   run_once: true
   register: rolling_restart_plan
-
-- name: Print the plan
-  egi.secrets.show:
-    msg: "{{ rolling_restart_plan.description }}"
-  run_once: true
-
-- name: Report that the generic names cannot be moved without a DynDNS service
-  ansible.builtin.debug:
-    msg: The inventory has no DynDNS service. A generic name is unavailable while the node that it points to restarts.
-  run_once: true
-  when:
-    - endpoint_failover_names | default([]) | length > 0
-    - endpoint_failover_names | egi.secrets.movable_names(endpoint_failover_dyndns_url | default('')) | length == 0
-    - rolling_restart_plan.order | length > 0
 
 # While a standby cannot take over, only its repair is possible. Each site is checked again at its turn.
 - name: Check that each site can be drained, before the first restart

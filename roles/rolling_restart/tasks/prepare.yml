@@ -1,19 +1,11 @@
 ---
-- name: Read which sites are in maintenance
+- name: Check that no other operator has drained a site
   egi.secrets.site_hold:
     state: read
+    by: "{{ __rolling_restart_holder }}"
+    exclusive: true
   run_once: true
   register: rolling_restart_holds
-
-- name: Refuse to restart nodes while another operator has drained a site
-  ansible.builtin.fail:
-    msg: >-
-      {{ item.key }} is held by {{ item.value.by or 'somebody' }} ({{ item.value.why or 'no reason given' }}). The cluster could lose that
-      site and another node at the same time. Nothing was changed. Ask the operator, or release the site first:
-      egi.secrets.operate.restore_site -e site={{ item.key }}
-  loop: "{{ __rolling_restart_decided.other_holds | dict2items }}"
-  loop_control: { label: "{{ item.key }}" }
-  run_once: true
 
 - name: Copy the newest unseal bundle to the controller and all nodes
   ansible.builtin.import_role:
@@ -30,11 +22,33 @@
   vars:
     __vault_server_with_checksum: false
 
-- name: Start stopped servers, and unseal sealed nodes
-  ansible.builtin.import_tasks: finish-interrupted-run.yml
+# A server that does not respond may be restarting in a loop, and still needs its previous release for a rollback.
+- name: Remove the rollback copies on nodes whose server responds
+  ansible.builtin.file:
+    path: "{{ __rolling_restart_profile.paths.previous_dir }}"
+    state: absent
+  changed_when: false  # the rollback copy is temporary
+  when: __rolling_restart_server_answers
+
+- name: Check that no member has an empty disk
+  ansible.builtin.import_role:
+    name: vault_server
+    tasks_from: refuse-empty-disk
+    public: false
+    rolespec_validate: false
+
+- name: Start stopped servers, unseal sealed nodes, and end the maintenance of an interrupted run
+  ansible.builtin.include_tasks: resume.yml
+  when: __rolling_restart_decided.resume  # the same on all hosts
+
+# All nodes are unsealed now. What this action refuses must stop the run before a restart has sealed a node.
+- name: Check that the unseal bundle and the data of the nodes allow an unseal
+  egi.secrets.unseal:
+    bundle: "{{ vault_cluster_init.bundle }}"
+  run_once: true
 
 # Check this only now: a node that an interrupted run left stopped must be started first, because it is needed during the downtime.
-- name: Refuse to restart nodes shortly before a booked downtime
+- name: Check that no booked downtime begins during the restarts
   egi.secrets.site_hold:
     state: read
     duration: "{{ rolling_restart_hold }}"
@@ -46,13 +60,6 @@
     tasks_from: lock
     public: false
     rolespec_validate: false
-
-- name: Read the state of the nodes again, if one was stopped or sealed
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: read-state
-    rolespec_validate: false
-  when: __rolling_restart_decided.read_again
 
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again

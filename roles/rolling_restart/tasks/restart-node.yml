@@ -1,9 +1,6 @@
 ---
 # The steps for one node, rolling_restart_node, as docs/runbooks/upgrade-cluster.md numbers them.
-- name: 1. Check that the cluster stays available without the node
-  ansible.builtin.import_tasks: check-node.yml
-
-- name: 2. Drain the node's site
+- name: 1. and 2. Check that the cluster stays available without the node, and drain its site
   ansible.builtin.import_tasks: drain-node.yml
 
 - name: 3. Restart the node

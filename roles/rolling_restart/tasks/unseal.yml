@@ -11,6 +11,21 @@
   run_once: true
   register: rolling_restart_unseal
 
-- name: Stop if a node was rolled back, or if shares of other operators are missing
-  ansible.builtin.include_tasks: stop-early.yml
-  when: __rolling_restart_rolled_back | length > 0 or __rolling_restart_view.sealed | length > 0
+# Do not continue after a rollback: Ansible has removed the other hosts from the play, and would skip their restarts.
+- name: Check that the restart can continue
+  egi.secrets.end_turn:
+    playbook: "{{ rolling_restart_playbook }}"
+  run_once: true
+  register: __rolling_restart_ended
+
+# end_play skips `always`. An import would overwrite the registered lock when it is skipped.
+- name: Release the lock for the next operator
+  ansible.builtin.include_role:
+    name: vault_cluster
+    tasks_from: unlock
+  run_once: true
+  when: __rolling_restart_ended.needs_shares
+
+- name: End the run if shares of other operators are missing
+  ansible.builtin.meta: end_play
+  when: __rolling_restart_ended.needs_shares

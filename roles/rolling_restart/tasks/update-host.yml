@@ -1,9 +1,6 @@
 ---
 # The steps of update_hosts.yml for one host, rolling_restart_node.
-- name: Check that the cluster stays available without the node
-  ansible.builtin.import_tasks: check-node.yml
-
-- name: Move the generic names and the leadership to other sites
+- name: Check that the cluster stays available without the node, and drain its site
   ansible.builtin.import_tasks: drain-node.yml
 
 # The server is still running, so a failure causes no outage. The next run continues.

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -635,20 +636,21 @@ def test_a_ping_is_not_in_the_audit_log(service: ServerBehindSites) -> None:
     assert service.audit.stat().st_size == size
 
 
-def wait_for_infn(service: ServerBehindSites, state: str, *dns_ports: int, patience: float = 0) -> Result:
-    """Run wait_for_site, or check_drain if there is no state."""
+def wait_for_infn(
+    service: ServerBehindSites, action: str, *dns_ports: int, patience: float = 0, **options: object
+) -> Result:
+    """Run an action that waits for the site infn."""
     cluster = service.configured.cluster
     nodes = {"infn": cluster.arguments[0], "ifca": {"name": "down", "url": "https://localhost:9"}}
     return run_plugin(
-        "wait_for_site" if state else "check_drain",
+        action,
         nodes=[node | {"site_name": site, "endpoint_address": SITES[site]} for site, node in nodes.items()],
         ca_file=str(cluster.ca_file),
         jwt=service.configured.operator_token,
         generic_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],
         dns_servers=[{"name": f"ns{at}", "address": "127.0.0.1", "port": port} for at, port in enumerate(dns_ports)],
-        site="infn",
         patience=patience,
-        **({"state": state} if state else {}),
+        **{"site": "infn", **options},
     )
 
 
@@ -664,8 +666,8 @@ def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(
         failover_servers.DnsServer(with_addresses(SITES["infn"])) as old,
         failover_servers.DnsServer(with_addresses(SITES["ifca"])) as new,
     ):
-        assert f"{NAME} still points to infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
-        assert "ns1 does not respond" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
+        assert f"{NAME} still points to infn" in wait_for_infn(service, "wait_for_site", new.port, old.port).refused()
+        assert "ns1 does not respond" in wait_for_infn(service, "wait_for_site", new.port, 9).succeeded().warnings
     assert waits == [61]
 
 
@@ -674,17 +676,42 @@ def test_a_drain_waits_for_a_dns_server_that_is_slow(service: ServerBehindSites)
     moved = with_addresses(SITES["ifca"], ttl=0)
     with failover_servers.DnsServer(moved) as fast, failover_servers.DnsServer(moved) as slow:
         slow.answer = lambda question: moved(question) if len(fast.questions) > 1 else None
-        assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
+        assert wait_for_infn(service, "wait_for_site", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
 
 
 @pytest.mark.long
 def test_a_drain_ignores_old_reports(service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch) -> None:
     service.look(service.checker("infn"))
-    assert "No checker reports" not in wait_for_infn(service, "drainable").refused()
+    assert "No checker reports" not in wait_for_infn(service, "check_drain").refused()
 
     monkeypatch.setattr(drain_server, "FRESH", 0)
-    eventually(lambda: "No checker reports" in wait_for_infn(service, "drainable").refused())
-    assert "The site was not drained" in wait_for_infn(service, "").refused()
+    eventually(lambda: "No checker reports" in wait_for_infn(service, "check_drain").refused())
+    assert "The site was not drained" in wait_for_infn(service, "check_drain").refused()
+
+
+@pytest.mark.long
+def test_a_site_that_the_service_needs_is_not_held(service: ServerBehindSites) -> None:
+    assert "The site was not drained" in wait_for_infn(service, "site_hold", verify=True).refused()
+    assert wait_for_infn(service, "site_hold", state="read").succeeded()["holds"] == {}
+
+
+@pytest.mark.long
+def test_a_site_stays_held_until_another_site_reports_that_it_serves(service: ServerBehindSites) -> None:
+    hold = partial(wait_for_infn, service, "site_hold")
+    hold(by="bob").succeeded()
+
+    assert "The site stays held" in hold(state="released", verify=True).refused()
+    assert "infn is held by bob" in hold(state="read", by="alice", exclusive=True).refused()
+    assert list(hold(state="read", by="bob", exclusive=True).succeeded()["holds"]) == ["infn"]
+
+
+@pytest.mark.long
+def test_an_unknown_site_is_released_only_if_it_is_held(service: ServerBehindSites) -> None:
+    hold = partial(wait_for_infn, service, "site_hold", site="removed")
+    hold().succeeded()
+
+    assert hold(state="released", verify=True).succeeded()["changed"]
+    assert "Set it to one of the sites" in hold(state="released", verify=True).refused()
 
 
 # --- booked downtimes

@@ -12,7 +12,9 @@ VIEW: View = {"absent": [], "active": "a", "held": {}, "unsealed": ["vault-a"]}
 
 def host(name: str, state: dict[str, Any] | None) -> dict[str, Any]:
     """Return a host's variables. It has no state if it is down, skipped or without sudo."""
-    return {"inventory_hostname": name, "vault_node_id": f"vault-{name}"} | ({"vault_server_state": state} if state else {})
+    return {"inventory_hostname": name, "site_name": name, "vault_node_id": f"vault-{name}"} | (
+        {"vault_server_state": state} if state else {}
+    )
 
 
 @pytest.mark.parametrize(
@@ -26,18 +28,18 @@ def host(name: str, state: dict[str, Any] | None) -> dict[str, Any]:
     ],
     ids=["unsealed", "sealed", "hangs", "stopped", "not read"],
 )
-def test_a_restart_reads_the_nodes_again_unless_all_were_unsealed(state: dict[str, Any] | None, again: bool) -> None:
+def test_a_restart_resumes_unless_all_nodes_were_unsealed(state: dict[str, Any] | None, again: bool) -> None:
     members = [host("a", {"server": {"health": {"sealed": False}}}), host("b", state)]
 
-    assert steps.restart_decisions(VIEW, members, holder="us")["read_again"] is again
+    assert steps.restart_decisions(members, {}, holder="us")["resume"] is again
 
 
 def test_a_restart_releases_only_its_own_holds() -> None:
-    view: View = {**VIEW, "held": {"infn": {"by": "us", "why": ""}, "ifca": {"by": "", "why": ""}}}
+    members = [host(site, {"server": {"health": {"sealed": False}}}) for site in ("infn", "ifca")]
 
-    decided = steps.restart_decisions(view, [], holder="us")
+    decided = steps.restart_decisions(members, {"infn": {"by": "us"}, "ifca": {"by": ""}, "gone": {"by": "us"}}, holder="us")
 
-    assert (decided["own_holds"], list(decided["other_holds"])) == (["infn"], ["ifca"])
+    assert decided == {"own_holds": ["infn"], "resume": True}
 
 
 @pytest.mark.parametrize(

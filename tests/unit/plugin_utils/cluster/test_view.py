@@ -100,11 +100,5 @@ def test_a_node_that_does_not_respond_is_neither_sealed_nor_unsealed() -> None:
 
 
 def test_a_field_is_missing_until_its_result_is_collected() -> None:
-    assert set(seen()) == set(seen(preflight=SKIPPED, holds=SKIPPED)) == {"absent", "active"}
+    assert set(seen()) == set(seen(preflight=SKIPPED)) == {"absent", "active"}
     assert "shares_complete" not in seen(preflight=nodes("standby", "active", "sealed"))
-
-
-def test_the_hold_of_a_site_that_has_left_the_inventory_is_ignored() -> None:
-    hold = {"by": "bob", "why": "new disks"}
-
-    assert seen("a", holds={"holds": {"site-c": hold, "removed": hold}})["held"] == {"site-c": hold}
