@@ -42,4 +42,7 @@
   tasks:
     - name: End the run
       egi.secrets.end_run:
+        result: >-
+          {{ 'This is what would change. Nothing was changed.' if ansible_check_mode
+             else 'The failover checkers match the inventory. egi.secrets.operate.show_status shows their state.' }}
       run_once: true
