@@ -38,7 +38,7 @@
             name: vault_server
             tasks_from: read-state
 
-        - name: Fail if the node is damaged
+        - name: Check that the node is not damaged
           ansible.builtin.fail:
             msg: "{{ __vault_server_damage }} Nothing was changed."
           when: vault_server_state.damage is not none

@@ -28,7 +28,7 @@
     path: "{{ __rolling_restart_profile.paths.previous_dir }}"
     state: absent
   changed_when: false  # the rollback copy is temporary
-  when: __rolling_restart_server_answers
+  when: __rolling_restart_server_answers and vault_server_state.has_previous_dir is not false
 
 - name: Check that no member has an empty disk
   ansible.builtin.import_role:
