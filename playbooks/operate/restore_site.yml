@@ -39,9 +39,9 @@
             tasks_from: read-state
 
         - name: Check that the node is not damaged
-          ansible.builtin.fail:
-            msg: "{{ __vault_server_damage }} Nothing was changed."
-          when: vault_server_state.damage is not none
+          egi.secrets.validate:
+            what: [server.no_damage]
+            note: Nothing was changed.
 
     - name: Hold the lock while the service is changed
       block:

@@ -82,10 +82,6 @@ __vault_server_doubtful_members: >-
   {{ __vault_server_answer.state.server | default(none) | egi.secrets.doubtful_members(
        members=groups['vault'] | map('extract', hostvars, 'vault_node_id'), empty=__vault_server_raft_members.without_data) }}
 
-# The message for a server that cannot use its data, or crashes.
-__vault_server_damage: >-
-  The server on {{ inventory_hostname }} {{ (vault_server_state.damage or {}).why | default('') }}. Follow docs/runbooks/damaged-node.md.
-
 # The end of the server's log, without audit records (syslog) and failed TLS handshakes, which our own checks cause too.
 __vault_server_log_command:
   - journalctl
