@@ -41,6 +41,6 @@
     msg: >-
       All {{ groups['vault'] | length }} nodes run {{ vault_product }} {{ vault_version }} and the configuration of the inventory.
       {{ 'In this run, %d of %d nodes were restarted. ' | format(rolling_restart_plan.order | length, groups['vault'] | length)
-         if rolling_restart_plan.order else '' }}{{ rolling_restart_health.leader }} is the active node, and all members are
+      if rolling_restart_plan.order else '' }}{{ rolling_restart_health.leader }} is the active node, and all members are
       healthy voters that have caught up.
   run_once: true
