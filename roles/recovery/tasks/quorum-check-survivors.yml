@@ -34,9 +34,8 @@
     tasks_from: read-state
 
 - name: Check that the server can use its data
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: refuse-damaged
+  egi.secrets.validate:
+    what: [server.data]
   when: vault_server_state.damage is not none
 
 - name: Check that this host has the data of a member

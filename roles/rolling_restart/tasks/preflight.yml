@@ -24,10 +24,9 @@
     rolespec_validate: false
 
 - name: Check that the servers can use their data
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: refuse-damaged
-    apply: { any_errors_fatal: true }
+  egi.secrets.validate:
+    what: [server.data]
+  any_errors_fatal: true
   when: vault_server_state.damage is not none
 
 # Check this before taking the lock, which would fail with a wrong API port.
