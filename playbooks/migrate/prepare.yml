@@ -147,3 +147,7 @@
       ansible.builtin.import_role:
         name: migration
         tasks_from: remove-snapshot
+
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -138,10 +138,9 @@
         name: migration
         tasks_from: forget-keys
 
-    - name: Print the next steps
-      egi.secrets.show:
-        last: true
-        msg:
+    - name: End the run
+      egi.secrets.end_run:
+        result:
           - The rehearsal has passed. The copy was deleted, and the old unseal keys were discarded.
           - Before the next rehearsal or the cutover, run egi.secrets.migrate.prepare again.
       run_once: true

@@ -171,3 +171,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: End the run
+      egi.secrets.end_run:
+      run_once: true

@@ -39,7 +39,7 @@ options:
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
   firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
   recovery_record: {description: Path of the record that recover_quorum writes., type: path}
-  previous_dir: {description: Directory in which a restart keeps the files for a rollback., type: path, version_added: 2.3.0}
+  previous_dir: {description: Directory in which a restart keeps the files for a rollback., type: path, version_added: 3.0.0}
   checksum: {description: "Whether to return C(binary), which takes most of the time.", type: bool, default: true}
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}

@@ -43,7 +43,7 @@ options:
     description: Also look for an earlier installation of the service. This needs root, and Python 3.11.
     type: bool
     default: false
-    version_added: 2.3.0
+    version_added: 3.0.0
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
   diff_mode: {description: Shows changes with C(--diff)., support: none}

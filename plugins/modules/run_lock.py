@@ -45,7 +45,7 @@ options:
     type: str
     choices: [ignored, recorded]
     default: ignored
-    version_added: 2.3.0
+    version_added: 3.0.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {description: Runs with C(--check)., support: full}
