@@ -108,7 +108,7 @@
       egi.secrets.validate:
         what: [checker.updates]
       run_once: true
-      when: __endpoint_failover_first_status is not skipped and not ansible_check_mode
+      when: not ansible_check_mode
 
     # The checker that start-run.yml has started ends after a few minutes. Last, because cron starts jobs only at the full minute.
     - name: Check that cron starts the checker

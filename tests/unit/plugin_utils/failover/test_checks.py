@@ -63,8 +63,9 @@ def test_a_cname_in_the_latest_report_is_refused(first, joined):
     assert "a.test is a CNAME to other.test" in validate("checker.updates", {}, **reports).refused()
 
 
-def test_a_failed_test_update_gives_one_warning():
-    reports = {"__endpoint_failover_first_status": printed(), "__endpoint_failover_joined_status": {"skipped": True}}
+@pytest.mark.parametrize("first", [printed(), {"skipped": True}], ids=["with credentials", "first host without"])
+def test_a_failed_test_update_gives_one_warning(first):
+    reports = {"__endpoint_failover_first_status": first, "__endpoint_failover_joined_status": {"skipped": True}}
     failed = {"endpoint_failover_dyndns_trial": {"rc": 1, "stderr": "Bad secret.\n"}}
 
     result = validate("checker.updates", failed, failed, {"endpoint_failover_dyndns_trial": {"rc": 0}}, **reports)
