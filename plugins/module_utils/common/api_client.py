@@ -13,6 +13,7 @@ from . import http_client
 from .http_client import Body
 
 SUCCESS, ANY_STATUS = range(200, 300), range(600)
+_LOGIN = "auth/approle/login"
 
 Json = dict[str, Any]
 Statuses = Container[int]
@@ -70,7 +71,9 @@ class ApiClient(ABC):
 
     def log_in(self, login: Mapping[str, str]) -> str:
         """Return a new token for the result of `approle_credentials`."""
-        return str(self.ask("POST", "auth/approle/login", login)["auth"]["client_token"])
+        if not (auth := self.ask("POST", _LOGIN, login).get("auth")):
+            raise self._no_response("POST", _LOGIN, ValueError("the answer has no token"))
+        return str(auth["client_token"])
 
 
 def approle_credentials(directory: Path) -> dict[str, str]:

@@ -134,6 +134,13 @@ def test_a_failed_api_request_names_its_cause_but_no_token_or_share(response, me
     assert str(raised.value) == f"The server {message}"
 
 
+def test_an_empty_response_to_a_login_raises_the_error_of_the_client():
+    client = Replaying(b"HTTP/1.0 200 OK\r\n\r\n")
+    with pytest.raises(LookupError, match="did not answer auth/approle/login: the answer has no token"):
+        client.log_in({"role_id": "r", "secret_id": "s"})
+    client.server.close()
+
+
 def test_server_errors_are_joined_into_one_line():
     assert http_client.reasons({"errors": ["1 error:\n\t* denied\n\n", 2]}) == "1 error: * denied; 2"
     assert http_client.reasons(http_client.json_object(b"")) == "no reason given"
