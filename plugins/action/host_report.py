@@ -3,7 +3,7 @@
 import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from typing import Any, override
+from typing import Any, TypedDict, override
 from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
     part_reports,
     spare_hosts,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.task_arguments import Action
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.api import Api
@@ -33,9 +33,15 @@ _TIMED_OUT_RE = re.compile("timeout|timed out", re.IGNORECASE)
 _API_VARIABLES = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
 
 
+class NodeOptions(TypedDict):
+    """The one option of the module node_state that this action reads too."""
+
+    ports: list[int | str]
+
+
 class Options(BaseOptions):
     # These two are passed on to the module. They are empty on a host that is not a node.
-    node: dict[str, Any] = {}
+    node: NodeOptions = option(default={})
     member: dict[str, Any] = {}
 
 

@@ -31,15 +31,14 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
-        settings = options.names["settings"]
-        if not settings:
+        if not options.names["settings"]:
             message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."
             return {"changed": False, "message": message}
-        names = parse(pointing.with_usable_urls(settings)).names
-        wanted = {name.name: [settings["sites"][site]["address"] for site in name.candidates] for name in names}
+        settings = parse(pointing.with_usable_urls(options.names["settings"]))
+        wanted = {name.name: [settings.sites[site].address for site in name.candidates] for name in settings.names}
         if options.addresses is not None:
             wanted = {name: [address] for name, address in options.addresses.items()}
-        moved = pointing.point(names, wanted, partial(self._update, options), check_mode=self.check_mode)
+        moved = pointing.point(settings.names, wanted, partial(self._update, options), check_mode=self.check_mode)
         verb = "Would be moved" if self.check_mode else "Moved"
         return {"changed": bool(moved), "message": f"{verb}: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
 

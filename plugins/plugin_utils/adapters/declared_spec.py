@@ -1,6 +1,6 @@
 """The option `declared` of several actions: the configuration that the inventory declares."""
 
-from typing import Any
+from typing import Any, TypedDict
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions, Spec, option
 
@@ -176,7 +176,13 @@ DECLARED: Spec = {
 }
 
 
+class Declared(TypedDict):
+    """The one key of `DECLARED` that actions read themselves."""
+
+    auth: list[dict[str, Any]]
+
+
 class DeclaredOptions(BaseOptions):
     """The declaration stays a dict, because `reconcile.derived` extends it before `reconcile.declare` parses it."""
 
-    declared: dict[str, Any] = option(suboptions=DECLARED)
+    declared: Declared = option(suboptions=DECLARED)
