@@ -9,11 +9,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migrat
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, OldClusterOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ProductOptions
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    obstacles,
-    old_service,
-    records,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import obstacles, old_service, records
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration.target import Target
 
 

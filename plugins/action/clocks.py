@@ -4,9 +4,7 @@ import time
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.keys.preflight import measure_clocks
 
 

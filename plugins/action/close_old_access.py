@@ -7,11 +7,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migrat
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, NewClusterOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    closing,
-    old_access,
-    rehearsal,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import closing, old_access, rehearsal
 
 
 class Options(NewClusterOptions):

@@ -10,10 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import UserErro
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-    LoginOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import accessors, session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import Server

@@ -8,11 +8,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migrat
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, NewClusterOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ProductOptions
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    new_keys,
-    records,
-    rehearsal,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import new_keys, records, rehearsal
 
 
 class Options(NewClusterOptions, ProductOptions):

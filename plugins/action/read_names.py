@@ -3,9 +3,7 @@
 from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import (
-    MigrationStep,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import BaseOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.failover import pointing
 

@@ -5,10 +5,7 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-    LoginOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import old_access

@@ -4,14 +4,8 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, NewClusterOptions
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    CeremonyOptions,
-    ProductOptions,
-)
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    adoption,
-    new_keys,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import CeremonyOptions, ProductOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import adoption, new_keys
 from ansible_collections.egi.secrets.plugins.plugin_utils.reconcile import audit
 
 

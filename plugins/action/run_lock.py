@@ -13,10 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import lock_renewal, older_controller, terminal
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-    LoginOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.server import FORBIDDEN, NOT_FOUND

@@ -3,10 +3,7 @@
 from pathlib import Path
 from typing import Any, override
 
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import (
-    MigrationStep,
-    OldClusterOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, OldClusterOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import PathStr
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import old_service
 

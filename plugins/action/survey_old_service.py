@@ -4,14 +4,8 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep, OldClusterOptions
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ProductOptions,
-)
-from ansible_collections.egi.secrets.plugins.plugin_utils.migration import (
-    obstacles,
-    old_service,
-    survey,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ProductOptions
+from ansible_collections.egi.secrets.plugins.plugin_utils.migration import obstacles, old_service, survey
 
 
 class Options(OldClusterOptions, ProductOptions):

@@ -5,10 +5,7 @@ from typing import Any, override
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.rolling_nodes import host_facts
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-    LoginOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, LoginOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.api import session
 from ansible_collections.egi.secrets.plugins.plugin_utils.api.nodes import active_node, observe_nodes
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster import key_rotation, standbys

@@ -7,10 +7,7 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.node import damage, members
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import (
-    declared_operators,
-    recovery_guard,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import declared_operators, recovery_guard
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.operation import Operation, diff
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.options import option
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (

@@ -4,10 +4,7 @@ from typing import Any, override
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import migration_step
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.migration_step import MigrationStep
-from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import (
-    ClusterOptions,
-    GnupgOptions,
-)
+from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.shared_options import ClusterOptions, GnupgOptions
 from ansible_collections.egi.secrets.plugins.plugin_utils.migration import new_keys
 
 

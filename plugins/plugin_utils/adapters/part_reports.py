@@ -16,9 +16,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
-from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
-    Report,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.plugin_utils.cluster.view import HostVars
 
 Variable = Callable[[str], Any]  # returns the value of a variable of one host; None if it is not set

@@ -11,9 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleEr
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks import keys
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import NOT_STORED
 from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Difference, ServiceFacts
-from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
-    Finding,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.deployed import Recipients, key_digest
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates

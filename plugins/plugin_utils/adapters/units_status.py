@@ -7,10 +7,7 @@ from pathlib import Path
 from ansible_collections.egi.secrets.plugins.module_utils.common.file_types import is_dir
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.names import DNS_HOST
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OTHER_PROGRAMS
-from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
-    Finding,
-    Report,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding, Report
 from ansible_collections.egi.secrets.plugins.module_utils.node.program_versions import digest
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.adapters.host_results import is_left_out, read_error
