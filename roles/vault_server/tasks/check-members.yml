@@ -7,7 +7,7 @@
   block:
     - name: Wait until autopilot no longer lists removed members
       ansible.builtin.import_tasks: wait-for-members.yml
-      when: __vault_server_raft_members.values() | select | length > 0
+      when: __vault_server_raft_members.unlisted | length > 0
 
     - name: Look for a quorum recovery on the members that --limit excludes
       ansible.builtin.include_role:

@@ -38,12 +38,10 @@
     definition: "{{ lookup('ansible.builtin.template', 'peers.nft.j2') }}"
   register: __vault_server_firewall
 
-# Only now, so that the other nodes have got their files. refuse-empty-disk.yml gives the reason for this check.
-- name: Check that a node with an empty disk is not a member of Raft
-  egi.secrets.validate:
-    what: [server.empty_disk]
-  any_errors_fatal: true
-  when: vault_server_state.has_raft_data is false
+# Only now, so that the other nodes have got their files.
+- name: Check that no member has an empty disk
+  ansible.builtin.include_tasks: refuse-empty-disk.yml
+  when: vault_server_state.has_raft_data is false or __vault_server_raft_members.without_data | length > 0
 
 - name: Start the server, set up or reload its certificate, and report a pending restart
   ansible.builtin.include_tasks: activate.yml
