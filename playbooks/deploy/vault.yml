@@ -70,5 +70,7 @@
 
     - name: End the run
       egi.secrets.end_run:
-        result: "{{ '' if ansible_check_mode else 'The servers are deployed. egi.secrets.operate.show_status shows their state.' }}"
+        result: >-
+          {{ '' if ansible_check_mode or __vault_cluster_next_step.msg | default('')
+             else 'The servers are deployed. egi.secrets.operate.show_status shows their state.' }}
       run_once: true

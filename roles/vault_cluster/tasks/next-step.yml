@@ -7,4 +7,4 @@
     root_revoked: "{{ __vault_cluster_revocation is defined }}"
     complete: "{{ __vault_cluster_reports_unseal | default(false) and __vault_cluster_view.shares_complete }}"
   run_once: true
-  register: __vault_cluster_next_step  # if it has a message, site.yml prints no result of its own
+  register: __vault_cluster_next_step  # if it has a message, a deployment prints no result of its own
