@@ -9,7 +9,7 @@
     that: __dyndns_server_key | length > 0
     quiet: true
 
-- name: Check the certificate and the key
+- name: Read the certificate and the key
   egi.secrets.tls_files:
     certificate_file: "{{ dyndns_server_certificate_file }}"
     key_file: "{{ dyndns_server_key_file }}"
@@ -21,7 +21,7 @@
   register: __dyndns_server_checked
   no_log: "{{ hide_secrets }}"
 
-- name: Fail if the certificate or key is invalid
+- name: Check that the certificate and the key are usable
   ansible.builtin.assert:
     that: __dyndns_server_checked.problems | length == 0
     fail_msg: "{{ __dyndns_server_checked.problems | join(' ') }} Nothing was changed."

@@ -38,7 +38,7 @@
     that: lookup('egi.secrets.pem', user_dns_key_file, variable='user_dns_key_file', key=true) | length > 0
     quiet: true
 
-- name: Check the certificate and the key
+- name: Read the certificate and the key
   egi.secrets.tls_files:
     certificate_file: "{{ user_dns_certificate_file }}"
     key_file: "{{ user_dns_key_file }}"
@@ -50,7 +50,7 @@
   register: __user_dns_checked
   no_log: "{{ hide_secrets }}"
 
-- name: Fail if the certificate or key is invalid
+- name: Check that the certificate and the key are usable
   ansible.builtin.assert:
     that: __user_dns_checked.problems | length == 0
     fail_msg: "{{ __user_dns_checked.problems | join(' ') }} Nothing was changed."
