@@ -60,9 +60,8 @@ def check_newest_backup(task: Operation) -> Findings:
 def check_selected_backup(task: Operation) -> Findings:
     """Compare the backup to restore with those on the hosts. Raise SecretsError if a host has, or may have, a newer one."""
     taken = task.variable("__recovery_opened")["timestamp"]
-    in_use = (
-        task.variable("__recovery_plan")["phase"] == restore_plan.Phase.FINISH.value
-    )  # users work with the restored data
+    # In the last phase, users already work with the restored data.
+    in_use = task.variable("__recovery_plan")["phase"] == restore_plan.Phase.FINISH.value
     reports, unreadable = backup_reports(task.variables["hostvars"].values()), _unreadable_hosts(task, taken)
     compared = survivors.check_selected_backup(taken, reports, unreadable, accepted=in_use or _accepts_data_loss(task))
     return Findings(warnings=list(filter(None, [survivors.unread_warning(_absent_hosts(task)), compared])))
