@@ -49,6 +49,7 @@
     # Too few shares is not an error.
     - name: Submit your shares
       egi.secrets.generate_root:
+        socket: "{{ __vault_cluster_profile.paths.socket }}"
         operator: "{{ vault_cluster_root_for }}"
         records: ["{{ vault_cluster_root_attempt.record }}"]
         now: "{{ hostvars[__vault_cluster_view.active].vault_cluster_member.root.now }}"

@@ -23,8 +23,8 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
-        server = root_shares.module_options(product_named(options.product))
-        result = self.run_on_host("egi.secrets.root_attempt", {**server, "socket": options.socket, "cancel": True})
+        server = root_shares.module_options(product_named(options.product), options.socket)
+        result = self.run_on_host("egi.secrets.root_attempt", {**server, "cancel": True})
         if not (result.get("failed") or result.get("unreachable")):
             terminal.conclude(
                 root_shares.cancel_message(

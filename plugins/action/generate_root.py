@@ -20,6 +20,7 @@ _RESULT_KEYS = ("failed", "msg", "unreachable", "changed", "nonce", "given", "me
 
 
 class Options(BundleOptions, OperatorOptions, ProductOptions):
+    socket: str  # Path of the server's Unix socket.
     operator: str
     records: list[str] = []  # The nodes' records of the attempt, as JSON.
     now: float  # Time of the active node, in seconds since the epoch.
@@ -37,7 +38,7 @@ class ActionModule(Operation[Options]):
 
     @override
     def operate(self, options: Options) -> dict[str, Any]:
-        server = root_shares.module_options(product_named(options.product)) | {"operator": options.operator}
+        server = root_shares.module_options(product_named(options.product), options.socket) | {"operator": options.operator}
 
         def run_on_node(attempt: dict[str, Any]) -> dict[str, Any]:
             response = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))

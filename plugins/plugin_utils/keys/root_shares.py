@@ -239,10 +239,10 @@ def cancel_message(*, cancelled: bool, discarded: bool, recorded: bool, check_mo
     return "" if discarded else "The nodes have no record of a generated root token, and no attempt is in progress."
 
 
-def module_options(product: Product) -> dict[str, str]:
+def module_options(product: Product, socket: str) -> dict[str, str]:
     """Return the options with which the module root_attempt reaches the server."""
     return {
-        "socket": product.paths["socket"],
+        "socket": socket,
         "attempt_path": product.api["generate_root_attempt"],
         "update_path": product.api["generate_root_update"],
     }

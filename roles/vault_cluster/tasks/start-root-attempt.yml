@@ -11,6 +11,7 @@
 
 - name: Start or continue the root token generation
   egi.secrets.generate_root:
+    socket: "{{ __vault_cluster_profile.paths.socket }}"
     operator: "{{ vault_cluster_root_for }}"
     records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
     now: "{{ hostvars[__vault_cluster_view.active].vault_cluster_member.root.now }}"

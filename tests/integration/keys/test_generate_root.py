@@ -602,6 +602,7 @@ def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: P
     """Shares stay hidden even in verbose output. If Ansible would write them to a file on the node, they are not sent."""
     task = {
         "egi.secrets.generate_root": {
+            "socket": str(turns.active.socket),
             "operator": "alice",
             "product": "openbao",
             "threshold": 2,
@@ -620,12 +621,8 @@ def test_playbook_submits_shares_without_printing_them(turns: Turns, tmp_path: P
     playbook = tmp_path / "play.yml"
     playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task, print_result]}]))
 
-    # The operation uses the socket in /run, so the playbook needs its own /run.
-    mount = 'mount -t tmpfs tmpfs /run && mkdir /run/openbao && ln -s "$0" /run/openbao/openbao.sock && exec "$@"'
-
     def play(**environment: str) -> str:
-        command = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mount, str(turns.active.socket)]
-        command += [str(Path(sys.executable).with_name("ansible-playbook")), "-vvv", "-i", str(inventory), str(playbook)]
+        command = [str(Path(sys.executable).with_name("ansible-playbook")), "-vvv", "-i", str(inventory), str(playbook)]
         settings = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **environment}
         result = subprocess.run(command, env=os.environ | settings, capture_output=True, text=True, check=False, cwd=ROOT)
         return result.stdout + result.stderr
