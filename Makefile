@@ -210,6 +210,7 @@ docs: $(VENV)/ready  ## write the generated pages and the alert rules, and build
 	python docs/make_variables.py
 	python docs/make_access_matrix.py
 	python docs/make_health.py
+	python docs/make_reference.py
 	sphinx-build --quiet --fresh-env --fail-on-warning --conf-dir docs . .cache/site
 
 .PHONY: clean

@@ -23,6 +23,7 @@ CHECKS = {
     "imports": "env PYTHONPATH=collections lint-imports --no-cache --no-logo",
     "variables-page-is-fresh": "python docs/make_variables.py --check",
     "access-page-is-fresh": "python docs/make_access_matrix.py --check",
+    "reference-pages-are-fresh": "python docs/make_reference.py --check",
     "manual-links": "sphinx-build --quiet --builder dummy --fresh-env --fail-on-warning --conf-dir docs . .cache/links",
 }
 QUICK = ("ruff", "ruff-format", "imports", "variables-page-is-fresh", "access-page-is-fresh")
