@@ -1,1 +1,1 @@
-"""`make demo`: three servers on loopback, with the real configuration. See docs/demo.md."""
+"""`make demo`: three servers on loopback, with the real configuration. See docs/lab.md#the-demo."""

@@ -24,7 +24,7 @@ The demo runs at {address}, for 23 hours. Test data only. In a new shell:
     fedcloud secret run --no-prefix app/db -- printenv password
     curl -fsSL --max-redirs 0 $VAULT_ADDR/v1/auth/jwt/login -d "{{\\"jwt\\": \\"$OIDC_ACCESS_TOKEN\\"}}"
     make demo-down
-Left out: key ceremony, DNS failover, backups, audit log, storage quotas, web UI. See docs/demo.md.
+Left out: key ceremony, DNS failover, backups, audit log, storage quotas, web UI. See docs/lab.md#the-demo.
 """
 
 

@@ -76,6 +76,13 @@ def header_of(playbook: Path) -> Iterator[str]:
     yield from map(inline, filter(None, blocks))
 
 
+def takes_lock(playbook: Path) -> bool:
+    """Return whether a playbook, or one that it imports, takes the lock."""
+    text = playbook.read_text()
+    imported = re.findall(r"import_playbook: (\S+)", text)
+    return "tasks_from: lock" in text or any(takes_lock(playbook.parent / name) for name in imported)
+
+
 def playbooks_page() -> str:
     """Return the page of all playbooks that operators run."""
     files = [PLAYBOOKS / "site.yml"]
@@ -83,6 +90,7 @@ def playbooks_page() -> str:
     blocks = []
     for file in files:
         blocks += [f"## {'.'.join(file.relative_to(PLAYBOOKS).with_suffix('').parts)}", *header_of(file)]
+        blocks += ["**Lock:** It takes [the lock](playbooks.md#two-operators-at-once)."] if takes_lock(file) else []
     return "\n".join([PLAYBOOKS_PAGE, *(f"{block}\n" for block in blocks)])
 
 

@@ -2,7 +2,7 @@
 # nothing. It can restart the DNS and DynDNS servers, and an OpenBao that is stuck in joining. It does not restart a member of the
 # cluster, which would be sealed: egi.secrets.operate.upgrade_cluster does.
 #
-# Options         -e returning_operator=NAME admits a removed operator again (docs/runbooks/checkouts.md).
+# Options         -e returning_operator=NAME admits a removed operator again (docs/playbooks.md#checkouts).
 #                 -e generate_keys=true generates the declared keys that a restored backup lacks.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---

@@ -1,1 +1,1 @@
-"""The helpers of the tests, the Molecule scenarios, the benchmarks and the demo. docs/code-map.md describes the folders."""
+"""The helpers of the tests, the Molecule scenarios, the benchmarks and the demo. docs/design.md describes the folders."""

@@ -1,7 +1,7 @@
 """Adds client-side failover to fedcloudclient, as a transport adapter for the requests library.
 
-Each request is sent at most once, to the generic name or to a working node. See docs/client-failover.md. The commands in
-egi_secrets_client have their own implementation.
+Each request is sent at most once, to the generic name or to a working node. See docs/client.md#client-side-failover.
+The commands in egi_secrets_client have their own implementation.
 """
 
 from __future__ import annotations

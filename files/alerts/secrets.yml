@@ -1224,4 +1224,4 @@ groups:
           check_severity: none
         annotations:
           summary: '{{ $labels.site }} is held for maintenance.'
-          runbook: docs/runbooks/restore-site.md
+          runbook: docs/runbooks/drain-site.md#release-a-site

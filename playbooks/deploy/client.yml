@@ -1,5 +1,5 @@
 # Installs the command-line client `fedcloud` on users' VMs. The controller downloads each release from PyPI once.
-# Guide: docs/runbooks/install-client.md
+# Guide: docs/other-tools.md#install-the-client-on-vms
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---

@@ -21,7 +21,7 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Fail if the hosts are reserved for an unfinished migration
+    - name: Check that no unfinished migration has reserved the hosts
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard

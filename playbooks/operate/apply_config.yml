@@ -8,7 +8,7 @@
 # Options         -e new_backup=false skips both backups, and one that an earlier run still owes.
 #                 -e generate_keys=true generates the declared keys that a restored backup lacks.
 #                 -e egi_secrets_require_current_inventory=false applies a checkout that is behind, or has uncommitted changes
-#                 (docs/runbooks/checkouts.md).
+#                 (docs/playbooks.md#checkouts).
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
 #                 the migration from an old Vault.
 # Host down       Reports in its result what is missing because of that host.

@@ -1,5 +1,5 @@
 # Searches the audit logs of all nodes.
-# Runbook: docs/runbooks/ask-audit.md
+# Runbook: docs/audit.md#search-the-log
 #
 # What it does    It searches the current and the rotated audit files on each node, and prints a summary, the period that the files
 #                 cover, and the newest matching entries. It shows no secrets and changes nothing.

@@ -1,5 +1,5 @@
 # Cancels a booked downtime.
-# Runbook: docs/runbooks/book-downtime.md
+# Runbook: docs/runbooks/drain-site.md#book-a-downtime
 #
 # What it does    It removes the booking, even if the downtime has already started. It does not move any generic name.
 # Requirements    You need an operator's login (docs/playbooks.md).

@@ -1,5 +1,5 @@
 # Revokes the root token that generate_root created, or cancels an unfinished attempt to generate one.
-# Runbook: docs/runbooks/discard-root.md
+# Runbook: docs/runbooks/generate-root.md#revoke-a-generated-token
 #
 # What it does    It decrypts the token in memory, revokes it, and verifies that the server rejects it. It cancels any attempt in
 #                 progress, whoever started it. It then removes the records on the nodes and the token file on the controller.

@@ -7,7 +7,7 @@
 # Options         -e site=<site> selects the site (required).
 #                 -e for=2h (or 30m, 1d …) limits the hold. Otherwise the site is held until you release it.
 #                 -e why='…' gives a reason for other operators.
-#                 -e start=<time> only books a downtime, for which the checkers drain the site. See docs/runbooks/book-downtime.md.
+#                 -e start=<time> only books a downtime, for which the checkers drain the site.
 # Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if
 #                 another operator holds the site, or the hold would overlap a booked downtime of another site.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.

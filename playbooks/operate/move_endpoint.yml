@@ -1,5 +1,5 @@
 # Moves the generic names to a site.
-# Runbook: docs/runbooks/move-endpoint.md
+# Runbook: docs/runbooks/drain-site.md#move-the-names
 #
 # What it does    It makes a failover checker move each name that has the site among its candidates, with the same checks as in an
 #                 automatic failover. It waits until every DNS server has the new address, and then sends a test request to each name.

@@ -57,7 +57,7 @@
         fail_msg: >-
           The service differs from the inventory.
           {{ vault_config_applied_inventory.message if vault_config_applied_inventory.outdated | default(false)
-             else 'See the plan above, and docs/runbooks/show-drift.md.' }}
+             else 'See the plan above, and docs/runbooks/pull-request.md#show-drift.' }}
         quiet: true
       run_once: true
       when: fail_on_drift | default(false) | egi.secrets.boolean

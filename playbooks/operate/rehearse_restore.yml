@@ -1,5 +1,5 @@
 # Tests that the newest backup can be restored and unsealed with the operators' shares.
-# Runbook: docs/runbooks/rehearse-restore.md
+# Runbook: docs/backup.md#rehearse-a-restore
 #
 # What it does    It restores the backup, without tokens and users' secrets, to a temporary server on a node, and submits your shares.
 #                 When the threshold is reached, it reads the data, stops the temporary server, and records the date for show_status.

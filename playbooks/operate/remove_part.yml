@@ -1,5 +1,5 @@
 # Removes an optional part from hosts.
-# Runbook: docs/runbooks/remove-part.md
+# Runbook: docs/runbooks/change-setting.md#remove-a-part
 #
 # What it does    It stops the services of the part, and deletes its programs and credentials. Data and keys are kept.
 # Requirements    You need SSH and sudo on the hosts.
@@ -53,7 +53,7 @@
         that: __part_groups[part | default('')] | intersect(group_names) | length == 0
         fail_msg: >-
           The inventory still declares {{ part }} for {{ inventory_hostname }}, so the next deployment would install it again. Change the
-          inventory first (docs/runbooks/remove-part.md). Nothing was changed.
+          inventory first (docs/runbooks/change-setting.md#remove-a-part). Nothing was changed.
         quiet: true
 
     - name: Continue without hosts that are down

@@ -1,5 +1,5 @@
 # Releases a drained site after maintenance.
-# Runbook: docs/runbooks/restore-site.md
+# Runbook: docs/runbooks/drain-site.md#release-a-site
 #
 # What it does    It waits until the other sites report that the site serves requests, checks that its node has caught up, and removes
 #                 the hold. It does not move any generic name back.

@@ -1,5 +1,5 @@
 # Revokes the first root token.
-# Runbook: docs/runbooks/revoke-root.md
+# Runbook: docs/runbooks/generate-root.md#revoke-the-first-token
 #
 # What it does    It decrypts the first root token in memory, revokes it, verifies that the server rejects it, and records the
 #                 revocation in every copy of the unseal bundle.

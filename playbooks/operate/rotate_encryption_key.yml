@@ -1,5 +1,5 @@
 # Rotates the encryption key, so that new data is encrypted with a new key.
-# Runbook: docs/runbooks/rotate-encryption-key.md
+# Runbook: docs/runbooks/rekey.md#rotate-the-encryption-key
 #
 # What it does    Each run adds a key to the keyring that encrypts the stored data. The playbook shows the previous and the new key,
 #                 and when the server will rotate the key automatically. Existing data stays readable, no share changes, and no node

@@ -1,5 +1,5 @@
 # Compares the service with the inventory.
-# Runbook: docs/runbooks/show-drift.md
+# Runbook: docs/runbooks/pull-request.md#show-drift
 #
 # What it does    It reads the auth methods, roles, policies, mounts, VOs and rate limits with the role `operator`. It prints a diff
 #                 of what site.yml would change, and lists what site.yml would keep. It changes nothing.

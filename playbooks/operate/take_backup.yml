@@ -1,5 +1,5 @@
 # Takes a backup now, and waits until another host has verified it.
-# Runbook: docs/runbooks/take-backup.md
+# Runbook: docs/backup.md#take-a-backup-now
 #
 # What it does    The first reachable node takes a backup, and sends it to the other hosts, which verify it. The run names the hosts
 #                 that have not received it.

@@ -1,5 +1,5 @@
 # Raises a test alarm, so that you can check that notifications arrive.
-# Runbook: docs/runbooks/test-alarm.md
+# Runbook: docs/monitoring.md#send-a-test-alarm
 #
 # What it does    It makes one node report a problem for a limited time. The node's heartbeat stops, and Prometheus fires
 #                 SecretsTestAlarm.
@@ -72,6 +72,6 @@
           {{ inventory_hostname }} reports a test alarm for {{ __test_alarm_lasts }}.
           {{ 'Its heartbeat stops, so you must get an alarm after the grace time.' if 'heartbeat' in __test_alarm_ways.stdout else '' }}
           {{ 'The alert SecretsTestAlarm must arrive within three minutes.' if 'node-check' in __test_alarm_ways.stdout else '' }}
-          If nothing arrives, see docs/runbooks/test-alarm.md.
+          If nothing arrives, see docs/monitoring.md#send-a-test-alarm.
         last: true
       when: not ansible_check_mode

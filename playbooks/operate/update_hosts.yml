@@ -1,5 +1,5 @@
 # Installs Debian's updates on the nodes, and reboots them one at a time.
-# Runbook: docs/runbooks/update-hosts.md
+# Runbook: docs/runbooks/upgrade-cluster.md#update-the-hosts
 #
 # What it does    It drains, updates, reboots and unseals each host that has pending updates or needs a reboot, beginning with the
 #                 standbys. Like upgrade_cluster, it also applies a new vault_version or server configuration from the inventory.

@@ -20,7 +20,7 @@ class ActionModule(Operation[Options]):
 
     The cluster stores the git commit of the inventory that was applied last, and the operators and PGP keys that runs have
     removed. The action checks that the HEAD of your checkout contains that commit, and that the inventory brings nobody
-    back. See docs/runbooks/checkouts.md. Without a login or an active node, it warns that the check was skipped. If
+    back. See docs/playbooks.md#checkouts. Without a login or an active node, it warns that the check was skipped. If
     `egi_secrets_require_current_inventory` is false, it fails only for a removed operator. Runs on the controller, with
     the variables of the group `vault`. Set `run_once`. It never reports a change.
 

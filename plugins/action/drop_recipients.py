@@ -87,7 +87,7 @@ class ActionModule(Operation[Options]):
                 f"The PGP key of {' and '.join(refused)} was not added to the backup recipients on {host}, because this run "
                 "could not check whether that key was removed. Run `git pull`, log in as an operator, and run "
                 "egi.secrets.deploy.backup. If no login works, and you know that the key was not removed, add "
-                f"-e {operator_record.OPTION}={','.join(refused)}. See docs/runbooks/checkouts.md."
+                f"-e {operator_record.OPTION}={','.join(refused)}. See docs/playbooks.md#checkouts."
             )
         return problems
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 ELECTION = 60.0  # seconds that an election may take on a busy host; 2 to 3 s are usual
-# Seconds until the elected node serves. It first loads all entities, and calls itself a standby meanwhile: docs/capacity.md.
+# Seconds until the elected node serves. It first loads all entities, and calls itself a standby meanwhile.
+# See docs/measurements.md#capacity.
 TAKEOVER = 300.0
 NO_ACTIVE_NODE = "no node is active. An election is in progress, or the elected node is loading its data."
 # Log entries that a member may be behind and still count as caught up: on a busy cluster the difference is never zero.

@@ -93,7 +93,7 @@ class Clone(Repository):
         self.set(vault_config_operators=self.variables["vault_config_operators"][:2])
 
     def pull(self):
-        self.run(Page("docs/runbooks/checkouts.md").block("git pull"))
+        self.run(Page("docs/playbooks.md").section("Checkouts").block("git pull"))
 
 
 def two_clones(folder, people, variables):

@@ -83,7 +83,9 @@ class User:
             "https://vault.example.org:8200": address,
             "https://one.example.org:8200,https://two.example.org:8200": nodes,
         }
-        variable, value = Page("docs/client-failover.md").block("EGI_SECRETS_NODES=", ours).strip().split("=", 1)
+        variable, value = (
+            Page("docs/client.md").section("Client-side failover").block("EGI_SECRETS_NODES=", ours).strip().split("=", 1)
+        )
         environment = {
             "HOME": str(self.home),
             "PYTHONPATH": f"{self.home}:{PACKAGE}",

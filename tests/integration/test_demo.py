@@ -75,7 +75,7 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
         assert result.returncode == code, result.stdout + result.stderr
         return result.stderr if code else result.stdout
 
-    begin, point, read, start, end = Page("docs/demo.md").block("make demo").splitlines()
+    begin, point, read, start, end = Page("docs/lab.md").section("The demo").block("make demo").splitlines()
     output = shell(begin)
     password = re.findall(r"password=(\w+)", output)[0]
     *printed, log_in, printed_end = re.findall(r"(?m)^    (\S.*)", output)
@@ -96,7 +96,7 @@ def test_demo_runs_and_the_commands_that_it_prints_work(
     assert "personal" in json.loads(user(log_in))["auth"]["policies"]
     assert output.endswith(shell("make demo")), "a second start leaves the demo as it is"
 
-    # The additional examples in docs/demo.md.
+    # The additional examples in docs/lab.md.
     user("secrets-for-vm --tokens db=app/db | run-with-secrets opened true")
     assert (checkout / "opened/db_password").read_text() == password
     with_bao = 'export VAULT_TOKEN=$(bao write -field=token auth/jwt/login jwt=@.demo/tokens/{}); bao kv get "{}"'

@@ -1,4 +1,4 @@
-"""The examples of docs/other-tools.md and docs/runbooks/job-login.md work on a server with the configuration of the lab."""
+"""The examples of docs/other-tools.md and docs/runbooks/programs.md work on a server with the configuration of the lab."""
 
 import os
 import subprocess
@@ -28,7 +28,7 @@ def logins_of_the_runbook(issuer, ca_file):
     """Return its variables, with the test's provider in the place of GitLab, and loopback as the address of the service."""
     job, approle, _ = (
         yaml.safe_load(text.replace("https://gitlab.example.org", issuer).replace("192.0.2.10/32", "127.0.0.0/8"))
-        for text in Page("docs/runbooks/job-login.md").blocks("yaml")
+        for text in Page("docs/runbooks/programs.md").section("Logins for jobs").blocks("yaml")
     )
     job["vault_config_auth_methods"][0]["settings"]["oidc_discovery_ca_pem"] = ca_file.read_text().strip()
     job["vault_config_roles"] += approle["vault_config_roles"]

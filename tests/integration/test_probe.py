@@ -20,7 +20,7 @@ from testkit.paths import ROOT
 from testkit.waiting import wait_for
 
 OK, WARNING, CRITICAL, UNKNOWN = range(4)
-PAGE = Page("docs/probe.md")
+PAGE = Page("docs/monitoring.md").section("Nagios and ARGO")
 ROLES = yaml.safe_load(PAGE.block("vault_config_roles", {"192.0.2.10": LOOPBACK}))["vault_config_roles"]
 
 

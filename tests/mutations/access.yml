@@ -158,7 +158,7 @@
   new: ""
   test: tests/integration/users/test_people.py::test_invalid_requests_are_refused
 - fault: A user in the web UI reads everybody's secrets
-  promise: docs/web-ui.md
+  promise: docs/client-guide.md
   file: files/policies/web.hcl
   old: "{{identity.entity.aliases.${oidc_accessor}.name}}/*"
   new: "*"
@@ -224,7 +224,7 @@
   new: if listed is None
   test: tests/unit/plugin_utils/reconcile/test_config.py::test_invalid_addresses_are_refused
 - fault: A role that was given more by hand is no drift
-  promise: docs/runbooks/show-drift.md
+  promise: docs/runbooks/pull-request.md
   file: plugins/plugin_utils/reconcile/declare.py
   old: "exact=True, fields=table"
   new: "exact=False, fields=table"
@@ -266,13 +266,13 @@
   new: if not __vault_server_profile.audit_in_configuration
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
 - fault: An orchestrator reads a secret itself
-  promise: docs/orchestrators.md, "is refused a normal read of them"
+  promise: docs/vm-secrets.md, "is refused a normal read of them"
   file: files/policies/orchestrator.hcl
   old: '  min_wrapping_ttl = "1s"'
   new: ""
   test: tests/integration/test_delivery.py::test_an_orchestrator_is_denied_all_other_paths
 - fault: An orchestrator can be given the secrets of all VOs, or of users
-  promise: docs/orchestrators.md, "The members of the VO decide"
+  promise: docs/vm-secrets.md, "The members of the VO decide"
   file: plugins/plugin_utils/reconcile/settings.py
   old: if not _VO_SECRET_PATH_RE.fullmatch(path)
   new: if not path
@@ -332,19 +332,19 @@
   new: "if False:"
   test: tests/integration/reconcile/test_approle_limits.py::test_access_that_never_ends_is_refused
 - fault: A run from an old checkout does not stop.
-  promise: docs/runbooks/checkouts.md
+  promise: docs/playbooks.md
   file: plugins/plugin_utils/cluster/applied_inventory.py
   old: stop=required
   new: stop=False
   test: tests/unit/plugin_utils/cluster/test_applied_inventory.py::test_a_checkout_that_has_only_fetched_the_commit_is_behind
 - fault: A run undoes the uncommitted changes that another operator has applied.
-  promise: docs/runbooks/checkouts.md
+  promise: docs/playbooks.md
   file: plugins/plugin_utils/cluster/applied_inventory.py
   old: record.uncommitted and record.operator != operator
   new: "False"
   test: tests/unit/plugin_utils/cluster/test_applied_inventory.py::test_uncommitted_changes_stop_other_operators_even_after_a_later_commit
 - fault: An old inventory brings back a removed operator.
-  promise: docs/runbooks/checkouts.md
+  promise: docs/playbooks.md
   file: plugins/plugin_utils/cluster/operator_record.py
   old: if subject in subjects and subject not in admitted
   new: if False
@@ -410,7 +410,7 @@
   new: capabilities      = ["read"]
   test: tests/integration/budgets/test_limits.py::test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data
 - fault: A block and the search for root tokens take a list that the server has cut off for the whole.
-  promise: docs/capacity.md
+  promise: docs/measurements.md
   file: plugins/plugin_utils/api/server.py
   old: method == "LIST" and _is_cut_off(path, status, content)
   new: "False"

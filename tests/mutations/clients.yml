@@ -1,7 +1,7 @@
 # The users' commands: where secrets and tokens go, and what a change may destroy.
 
 - fault: EGI's subcommands save tokens in clear in the user's settings
-  promise: docs/runbooks/install-client.md, EGI's subcommands
+  promise: docs/other-tools.md, EGI's subcommands
   file: client/fedcloudclient_mend/fixes.py
   old: "vars(auth)[\"save_config\"] = lambda *_, **__: None"
   new: "pass"
@@ -37,19 +37,19 @@
   new: if not path
   test: tests/integration/test_delivery.py::test_a_running_vm_gets_new_values
 - fault: secrets-for-vm tries EGI's nodes for another service
-  promise: docs/client-failover.md, "only for this address"
+  promise: docs/client.md, "only for this address"
   file: files/delivery/secrets-for-vm
   old: ' if url.lower() in EGI_ADDRESSES else []'
   new: ''
   test: tests/unit/test_client_nodes.py::test_no_other_address_has_default_nodes
 - fault: The commands trust a host that only has the name of a node
-  promise: docs/client-failover.md, "a certificate for the generic name"
+  promise: docs/client.md, "a certificate for the generic name"
   file: client/egi_secrets_client/base/transport.py
   old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)'
   new: 'context.wrap_socket'
   test: tests/integration/test_client_failover.py::test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request[fedcloud]
 - fault: secrets-for-vm repeats a request, and uses a locker twice
-  promise: docs/client-failover.md, "sent once"
+  promise: docs/client.md, "sent once"
   file: files/delivery/secrets-for-vm
   old: 'request if repeatable else PING'
   new: 'request'
@@ -115,8 +115,8 @@
   new: "return True"
   test: tests/integration/fedcloud_client/test_credentials.py::test_vault_token_is_not_sent_to_another_service_than_that_of_vault_addr
 - fault: curl sends the single-use token of an orchestrator again after a redirect
-  promise: docs/orchestrators.md
-  file: docs/orchestrators.md
+  promise: docs/vm-secrets.md
+  file: docs/vm-secrets.md
   old: --location --max-redirs 0
   new: --location
   test: tests/integration/manual/test_curl.py::test_an_orchestrator_gets_its_credentials_once_and_notices_each_failure
@@ -163,7 +163,7 @@
   new: 'pass'
   test: tests/integration/fedcloud_client/test_credentials.py::test_a_copy_needs_the_same_user_for_both_folders
 - fault: The owner of a folder makes root delete a file that run-with-secrets has not written
-  promise: docs/orchestrators.md, "removes no others"
+  promise: docs/vm-secrets.md, "removes no others"
   file: files/delivery/run-with-secrets
   old: 'if os.fstat(descriptor).st_uid == os.getuid():'
   new: 'if True:'

@@ -1,7 +1,7 @@
 # Stored data: mounts, members, snapshots, backups and restores.
 
 - fault: What others made on the service is removed
-  promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
+  promise: docs/runbooks/pull-request.md, "Objects that this project did not create"
   file: plugins/plugin_utils/reconcile/plan.py
   old: (ledger.has(ident) and (ident.kind
   new: ((ident.kind
@@ -13,7 +13,7 @@
   new: KEPT_KINDS = ("config",)
   test: tests/unit/plugin_utils/reconcile/test_plan.py::test_objects_with_data_are_removed_only_on_explicit_request
 - fault: A VO that the inventory lost loses its secrets
-  promise: docs/runbooks/show-drift.md
+  promise: docs/runbooks/pull-request.md
   file: plugins/plugin_utils/reconcile/plan.py
   old: "if str(vo) in removable:"
   new: "if True:"
@@ -37,7 +37,7 @@
   new: "        if False:"
   test: tests/integration/migration/test_closing.py::test_a_failing_read_destroys_nothing_that_the_closing_keeps[quick]
 - fault: A group that could not be read is deleted, and loses its members.
-  promise: docs/architecture.md
+  promise: docs/guide.md
   file: plugins/plugin_utils/reconcile/write.py
   old: 'and step.action != "create"'
   new: ""
@@ -149,7 +149,7 @@
   new: "if backup.index < 0:"
   test: tests/integration/programs/test_backup.py::test_truncated_altered_and_old_backups_are_detected
 - fault: A rehearsal decrypts the secrets of all users on a node.
-  promise: docs/runbooks/rehearse-restore.md, without users' secrets
+  promise: docs/backup.md, without users' secrets
   file: plugins/module_utils/programs/backup/opened.py
   old: return bool(selected and selected.match(path))
   new: return not selected or bool(selected.match(path))

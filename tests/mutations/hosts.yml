@@ -73,7 +73,7 @@
   new: "if status.st_uid < 0:"
   test: tests/unit/module_utils/node/test_host_files.py::test_a_link_of_another_user_is_not_followed
 - fault: A listener option can turn TLS off.
-  promise: docs/server-options.md
+  promise: docs/runbooks/change-setting.md
   file: plugins/plugin_utils/cluster/server_options.py
   old: '"tls_disable": _TLS,'
   new: ''

@@ -105,7 +105,7 @@
   new: path.write_text(text[:9]); temporary = _write_temporary(path, text)
   test: tests/unit/plugin_utils/keys/test_bundle.py::test_a_failed_write_leaves_the_old_bundle_and_nothing_else
 - fault: The first root token is reported as revoked, but is still valid.
-  promise: docs/runbooks/revoke-root.md
+  promise: docs/runbooks/generate-root.md
   file: plugins/plugin_utils/keys/root_token.py
   old: "if policies is None:"
   new: "if policies:"
@@ -199,7 +199,7 @@
   new: "    if not bundle:"
   test: tests/unit/plugin_utils/keys/test_rekey.py::test_a_rekey_is_refused_while_a_node_may_need_older_keys
 - fault: A standby that has missed a key rotation counts as a reserve.
-  promise: docs/runbooks/rotate-encryption-key.md
+  promise: docs/runbooks/rekey.md
   file: plugins/module_utils/node/takeover.py
   old: "if self.missed_rotation or self.missing_key:"
   new: "if self.missing_key:"
@@ -263,7 +263,7 @@
   new: if False else []
   test: tests/unit/module_utils/health/test_former_holders.py::test_each_operator_with_a_share_whom_the_inventory_lacks_is_named
 - fault: An older export of a PGP key makes its current subkey count as removed.
-  promise: docs/runbooks/checkouts.md
+  promise: docs/playbooks.md
   file: plugins/plugin_utils/cluster/operator_record.py
   old: " | _owners_of_older_exports(record, declared)"
   new: ""

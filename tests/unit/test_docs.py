@@ -5,18 +5,19 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
+from testkit.manual import Page
 from testkit.paths import ROOT
 from testkit.project_files import project_files
 
 PAGES = project_files("*.md")
 
 
-def test_every_runbook_playbook_has_its_page() -> None:
+def test_every_operation_has_its_runbook() -> None:
     index = (ROOT / "docs/runbooks/index.md").read_text()
-    for playbook in {path.resolve() for path in (ROOT / "playbooks/operate").glob("*.yml")}:
-        (page,) = re.findall(r"Runbook: docs/runbooks/(\S+)", playbook.read_text())
-        assert f"]({page})" in index
-        assert f"operate.{playbook.stem}" in (ROOT / "docs/runbooks" / page).read_text()
+    for playbook in (ROOT / "playbooks/operate").glob("*.yml"):
+        (page,) = re.findall(r"Runbook: docs/([^#\s]+)", playbook.read_text())
+        assert re.search(rf"[(/]{Path(page).name}[#)]", index)
+        assert f"operate.{playbook.stem}" in (ROOT / "docs" / page).read_text()
 
 
 def test_every_fully_qualified_playbook_name_in_the_docs_exists() -> None:
@@ -37,7 +38,7 @@ def test_every_playbook_that_is_named_exists() -> None:
 
 def test_every_make_target_that_is_named_exists() -> None:
     targets = set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), flags=re.MULTILINE))
-    named = {name for page in PAGES for name in re.findall(r"(?:`|    )make ([a-z-]+)", page.read_text())}
+    named = {name for page in PAGES for name in re.findall(r"(?:`|^    )make ([a-z-]+)", page.read_text(), re.MULTILINE)}
 
     assert named - targets == set()
 
@@ -78,21 +79,11 @@ def test_the_command_for_the_redirect_uris_works() -> None:
     assert "https://secrets.egi.eu/ui/vault/auth/oidc/oidc/callback" in result.stdout, result.stdout + result.stderr
 
 
-def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
-    section = (ROOT / "docs/runbooks/two-operators.md").read_text().partition("## Which playbooks take the lock")[2]
-    listed = {
-        name for cell in re.findall(r"^\| (`.*?) \|", section, flags=re.MULTILINE) for name in re.findall(r"`(.+?)`", cell)
-    }
-    files = [
-        *ROOT.glob("playbooks/operate/*.yml"),
-        *ROOT.glob("playbooks/deploy/**/*.yml"),
-        *ROOT.glob("playbooks/migrate/*.yml"),
-    ]
-    locking = {file.resolve() for file in files if "tasks_from: lock" in file.read_text()}
-    locking = {file for file in locking if "lock_if_free" not in file.read_text()}  # the text below the table names it
-    names = {f"{file.parent.name}.{file.stem}" for file in locking}
+def test_the_reference_says_which_playbooks_take_the_lock() -> None:
+    page = Page("docs/playbook-reference.md")
+    names = ("site", "deploy.vault", "operate.drain_site", "operate.show_status", "deploy.dns")
 
-    assert listed == {name.removeprefix("operate.").replace("parts.", "deploy.") for name in names}
+    assert [name for name in names if "**Lock:**" in page.section(name).text] == list(names[:3])
 
 
 def test_every_alert_is_listed_on_the_health_checks_page() -> None:
@@ -125,13 +116,13 @@ def test_pages_and_anchors_in_messages_exist() -> None:
 
 
 def test_the_map_of_the_code_names_paths_that_exist():
-    named = re.findall(r"`([\w/-]+/[\w.-]*)`", (ROOT / "docs/code-map.md").read_text())
+    named = re.findall(r"`([\w/-]+/[\w.-]*)`", Page("docs/design.md").section("Map of the code").text)
 
     assert named
     assert [path for path in named if not (ROOT / path).exists() and not any(ROOT.glob(f"plugins/*_utils/{path}"))] == []
 
 
 def test_the_map_of_the_code_has_every_layer():
-    listed = re.findall(r"\| `(\w+)/` \|", (ROOT / "docs/code-map.md").read_text())
+    listed = re.findall(r"\| `(\w+)/` \|", Page("docs/design.md").section("Map of the code").text)
 
     assert set(listed) == {file.parent.name for file in ROOT.glob("plugins/*_utils/*/__init__.py")}

@@ -33,5 +33,5 @@ def test_each_file_of_module_utils_is_used_by_a_module_or_a_program():
         pending += found
     unused = {str(file.relative_to(folder)) for file in folder.rglob("*.py") if file not in used and file.stem != "__init__"}
 
-    sentence = re.search(r"Only the controller uses (.*?)\. ", (ROOT / "docs/code-map.md").read_text(), re.DOTALL)[1]
+    sentence = re.search(r"Only the controller uses (.*?)\. ", (ROOT / "docs/design.md").read_text(), re.DOTALL)[1]
     assert unused == set(re.findall(r"`(.*?)`", sentence))

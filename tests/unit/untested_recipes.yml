@@ -7,6 +7,5 @@ Cannot run here, because it needs a cloud or a service that the lab does not hav
   docs/vm-secrets.md: [openstack server create, openstack_compute_instance_v2]
 Not for a test, because it starts the test suite, a benchmark or the lab itself:
   README.md: [make test, make lab]
-  docs/capacity.md: [bench/scale.py]
   docs/compatibility.md: [make test-server]
-  docs/measurements.md: [bench.features, bench/failover.py]
+  docs/measurements.md: [bench/scale.py, bench.features, bench/failover.py]

@@ -1,4 +1,4 @@
-"""Sends requests to an available node over persistent connections. See docs/client-failover.md."""
+"""Sends requests to an available node over persistent connections. See docs/client.md#client-side-failover."""
 
 from __future__ import annotations
 

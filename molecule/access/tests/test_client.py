@@ -106,7 +106,7 @@ def test_the_upstream_fedcloud_script_runs_our_secret_command(ada: Account) -> N
 
 @pytest.mark.long
 def test_the_installed_fedcloudclient_library_is_patched(ada: Account) -> None:
-    session = Page("docs/runbooks/install-client.md").block("fedcloudclient_mend")
+    session = Page("docs/other-tools.md").section("Install the client on VMs").block("fedcloudclient_mend")
     command, output = session.removeprefix("$ ").splitlines()
 
     assert json.loads(ada.run(command)) == json.loads(output)

@@ -24,7 +24,7 @@ from testkit.waiting import wait_for
 USER = "vm"
 OLD = "vm-old"  # Debian 11
 SERVICE = "https://vault-infn.lab.test:8200"
-VM_SECRETS, ORCHESTRATORS = Page("docs/vm-secrets.md"), Page("docs/orchestrators.md")
+VM_SECRETS, ORCHESTRATORS = Page("docs/vm-secrets.md"), Page("docs/vm-secrets.md").section("Orchestrators")
 GUIDE, VO = Page("docs/client-guide.md"), "vo.access.egi.eu"
 RUN_WITH_SECRETS = ROOT / "files/delivery/run-with-secrets"
 

@@ -10,7 +10,7 @@ from testkit.manual import Page
 
 DYNDNS, DNS, LOGS = "dyndns-iisas", "ns-ifca", "/var/log/openbao"
 DROP_IN = "/run/systemd/system/{}.service.d"
-RUNBOOK = Page("docs/runbooks/full-disk.md")
+RUNBOOK = Page("docs/runbooks/damaged-node.md").section("A disk is full")
 
 
 def replace_command(lab: Lab, undo: ExitStack, host: str, job: str, settings: str) -> None:

@@ -17,7 +17,7 @@ from testkit.manual import Page, typed
 from testkit.waiting import wait_for
 
 NODE, NAME = "vault-infn", "vault.services.lab.test"
-FULL_DISK, FAILOVER = Page("docs/runbooks/full-disk.md"), Page("docs/failover.md")
+FULL_DISK, FAILOVER = Page("docs/runbooks/damaged-node.md").section("A disk is full"), Page("docs/failover.md")
 LOGINS_FAIL, PROMETHEUS = Page("docs/runbooks/logins-fail.md"), Page("docs/prometheus.md")
 # What a Nagios installation has before the manual's definitions are added.
 NAGIOS_OBJECTS = """
@@ -48,7 +48,10 @@ define service {
         (FULL_DISK.block("df -i"), ["IFree", "/var/lib/openbao/raft\n", "/var/log/openbao\n"]),
         (FULL_DISK.block("grep -i audit"), ["core: enabled audit backend", "/var/log/openbao/audit.log\n"]),
         (Page("docs/runbooks/damaged-node.md").block("findmnt"), ["FSTYPE", " rw,"]),
-        (Page("docs/runbooks/wrong-clock.md").block("timedatectl"), ["System clock synchronized: "]),
+        (
+            Page("docs/runbooks/damaged-node.md").section("A clock is wrong").block("timedatectl"),
+            ["System clock synchronized: "],
+        ),
         (LOGINS_FAIL.block("getent", {"aai.egi.eu": "checkin.lab.test"}), ["STREAM checkin", "CONNECTION ESTABLISHED"]),
         (FAILOVER.block("sudo endpoint-failover status"), [NAME, "iisas", "infn", "ifca"]),
     ],
@@ -97,7 +100,11 @@ def test_nagios_may_read_the_status_of_the_checker_and_nothing_else(lab: Lab) ->
 
 def test_nagios_accepts_the_definitions_of_the_probe(lab: Lab) -> None:
     """The package is only unpacked, so that no service starts."""
-    lab.ssh("monitor", "cat > /tmp/objects.cfg", stdin=NAGIOS_OBJECTS + Page("docs/probe.md").block("define command"))
+    lab.ssh(
+        "monitor",
+        "cat > /tmp/objects.cfg",
+        stdin=NAGIOS_OBJECTS + Page("docs/monitoring.md").section("Nagios and ARGO").block("define command"),
+    )
     verify = """cd /tmp && apt-get update -qq && apt-get download -qq nagios4-core
         dpkg-deb --extract nagios4-core*.deb nagios
         printf '%s\\n' cfg_file=objects.cfg nagios_user=root nagios_group=root check_result_path=/tmp > nagios.cfg

@@ -24,8 +24,8 @@ NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
 NAME = "vault.services.lab.test"
 KEY_OFFER = 120  # seconds for which the server offers a new encryption key to its standbys
 OPERATORS = Page("docs/runbooks/operators.md")
-REVOKE_ROOT = Page("docs/runbooks/revoke-root.md")
-LOST_MOUNT = Page("docs/runbooks/lost-mount.md")
+REVOKE_ROOT = Page("docs/runbooks/generate-root.md").section("Revoke the first token")
+LOST_MOUNT = Page("docs/runbooks/restore-secrets.md").section("A mount was deleted")
 DAMAGED_NODE = Page("docs/runbooks/damaged-node.md")
 RESTORE = Page("docs/runbooks/restore-cluster.md")
 # What a node stores about the other members.

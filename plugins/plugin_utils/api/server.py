@@ -166,7 +166,7 @@ class Server:
             raise IncompleteListError(
                 self.node.name,
                 f"{self.node.name} sent only a part of the list {shortened(path)}, because the server ends a request after "
-                "90 s. Run this again when the node has less load. See docs/capacity.md.",
+                "90 s. Run this again when the node has less load. See docs/measurements.md#capacity.",
             )
         if status in _OK:
             if not content and status == HTTPStatus.OK and method in _READS:  # callers would take it for "nothing there"

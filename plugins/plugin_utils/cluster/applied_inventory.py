@@ -1,7 +1,7 @@
 """The record of the inventory that was applied last, which keeps an old checkout from undoing another operator's change.
 
 A run writes the record before its first change, because a run that fails or waits for the next operator has applied a part
-of its inventory. docs/runbooks/checkouts.md explains the rule.
+of its inventory. docs/playbooks.md#checkouts explains the rule.
 """
 
 import re
@@ -19,7 +19,7 @@ PATH = operations.INVENTORY.data()
 FORMAT = 1
 VARIABLE = "egi_secrets_require_current_inventory"
 SKIPPED = "The check whether your checkout of the inventory is up to date was skipped."
-_RUNBOOK = "docs/runbooks/checkouts.md"
+_RUNBOOK = "docs/playbooks.md#checkouts"
 _OVERRIDE = f"To apply your inventory anyway, add -e {VARIABLE}=false. See {_RUNBOOK}."
 NOT_IN_GIT = (
     "The inventory is not committed to git, so nothing keeps another operator's older copy from undoing your changes. "

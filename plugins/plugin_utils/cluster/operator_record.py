@@ -1,7 +1,7 @@
 """The record of the operators and PGP keys that runs have removed.
 
 An old inventory can pass the comparison of commits, for example in a copy without git. This record does not depend on git.
-docs/runbooks/checkouts.md explains the rule.
+docs/playbooks.md#checkouts explains the rule.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -90,7 +90,7 @@ def refusal(found: Mapping[str, str], allowed: Collection[str]) -> str:
     return (
         f"Your inventory would bring back {'; and '.join(found[name] for name in names)}. Run `git pull`, and remove that "
         "entry or replace that key if it is still there. Only if the operator really returns, and none of these keys was "
-        f"stolen, add -e {OPTION}={','.join(found)}. See docs/runbooks/checkouts.md."
+        f"stolen, add -e {OPTION}={','.join(found)}. See docs/playbooks.md#checkouts."
     )
 
 

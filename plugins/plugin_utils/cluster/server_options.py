@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from ...module_utils import values
 
 TOP_LEVEL, LISTENER = "vault_server_options", "vault_server_listener_options"
-PAGE = "docs/server-options.md"
+PAGE = "docs/runbooks/change-setting.md#server-options"
 
 # An option, optionally with the labels of its block, as in `user_lockout all`. The server ignores the case of an option.
 _NAME_RE = re.compile(r"[a-z][a-z0-9_]*( [A-Za-z0-9_.-]+)*")

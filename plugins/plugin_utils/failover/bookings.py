@@ -18,7 +18,7 @@ OPEN_HOLD = 2 * 3600
 # Seconds that restarting one node is assumed to take. A rolling restart first checks that no booking overlaps the whole run.
 # Before each node, it checks again for this many seconds ahead.
 ONE_RESTART = 600
-UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/book-downtime.md."
+UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/drain-site.md#book-a-downtime."
 _MAX_ADVANCE = 366 * 86400  # how far ahead a downtime can be booked, in seconds
 
 

@@ -100,7 +100,8 @@ def losses(server: Server, record: Record, uses: Sequence[Mapping[str, Any]]) ->
         if (reasons := "; ".join(successors[client.role].refusals(client)))
     ]
     lines += [
-        f"  Logins with {name}, last {old_access.shown_time(last)}. To keep them, see docs/runbooks/job-login.md."
+        f"  Logins with {name}, last {old_access.shown_time(last)}. To keep them, see "
+        "docs/runbooks/programs.md#logins-for-jobs."
         for name, last in sorted(_other_logins(server, record, uses).items())
     ]
     proposed = clients.proposal(old_clients, successors)

@@ -42,7 +42,7 @@ _TOPICS = {
     "key_rotation": (
         "Automatic rotation of the encryption key",
         "This setting is migrated, and also rotates the key while a node is down (see "
-        "docs/runbooks/rotate-encryption-key.md). To restore the default: "
+        "docs/runbooks/rekey.md#rotate-the-encryption-key). To restore the default: "
         "`vault write sys/rotate/config interval=0 max_operations=3865470566`.",
     ),
 }

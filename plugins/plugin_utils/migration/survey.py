@@ -190,7 +190,7 @@ def _user_impact(facts: Facts, target: Target) -> Iterator[str]:
             "max_lease_ttl of 32 days. A renewal then cuts a token's lifetime or period to 32 days, and fails for an older "
             "token that is not periodic. Set the old max_lease_ttl in vault_server_options. Otherwise stop renewing these "
             "tokens, or replace them with periodic ones: `vault token create -period=720h`. "
-            "Before close_old_access, give each job a login: docs/runbooks/job-login.md."
+            "Before close_old_access, give each job a login: docs/runbooks/programs.md#logins-for-jobs."
         )
     yield "Users and jobs with a token: they can renew it through its old policies, by default up to an age of 32 days."
     if own := permissions.added_to_default(facts):

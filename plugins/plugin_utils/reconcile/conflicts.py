@@ -55,7 +55,7 @@ def _remedy(ident: Ident, present: str) -> str:
         return f"Declare {present} or another path, or restore a backup."
     if ident.kind == "auth":
         return f"The service needs this path. Run `bao auth disable {ident.name}`, and then egi.secrets.site."
-    return "The service needs this mount as it was. Restore a backup: docs/runbooks/lost-mount.md#restore-the-secrets."
+    return "The service needs this mount as it was. Restore a backup: docs/runbooks/restore-secrets.md#restore-the-secrets."
 
 
 def _of_fields(step: Step) -> Iterator[str]:

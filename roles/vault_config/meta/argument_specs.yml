@@ -227,7 +227,7 @@ argument_specs:
         default: []
         description: >-
           Orchestrators, which are services that start VMs or containers. Instead of a secret, an orchestrator receives a wrapped
-          response that can be unwrapped once. See docs/orchestrators.md.
+          response that can be unwrapped once. See docs/vm-secrets.md#orchestrators.
         options:
           name:
             type: str
@@ -293,7 +293,7 @@ argument_specs:
         default: ""
         description: >-
           Accessor of a new mount that you accept as the replacement for a deleted mount, which clears the alarm. The status prints the
-          accessor. Set this for one run only, with C(-e). See docs/runbooks/lost-mount.md.
+          accessor. Set this for one run only, with C(-e). See docs/runbooks/restore-secrets.md#a-mount-was-deleted.
       vault_config_lock_out_all_vos:
         type: bool
         default: false

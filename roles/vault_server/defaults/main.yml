@@ -50,7 +50,8 @@ vault_server_extra_ports: []
 vault_server_max_request_size: 1048576
 # Whether to serve the web UI on the API ports.
 vault_server_ui: true
-# Additional options for each TCP listener, such as custom_response_headers. See docs/server-options.md.
+# Additional options for each TCP listener, such as custom_response_headers.
+# See docs/runbooks/change-setting.md#server-options.
 vault_server_listener_options: {}
 # Whether to check, before the first change, that no firewall blocks the ports of the service.
 vault_server_check_connections: true
@@ -81,7 +82,8 @@ vault_server_log_group: adm
 vault_server_standby_reads: false
 # Retention time of the Prometheus metrics in the server.
 vault_server_telemetry_retention: 60s
-# Additional top-level options for the server's configuration file, such as max_lease_ttl. See docs/server-options.md.
+# Additional top-level options for the server's configuration file, such as max_lease_ttl.
+# See docs/runbooks/change-setting.md#server-options.
 vault_server_options: {}
 
 # --- Audit log

@@ -176,7 +176,8 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Additional options for each TCP listener, such as C(custom_response_headers) or C(tls_cipher_suites). See docs/server-options.md.
+          Additional options for each TCP listener, such as C(custom_response_headers) or C(tls_cipher_suites).
+          See docs/runbooks/change-setting.md#server-options.
       vault_server_check_connections:
         type: bool
         default: true
@@ -212,7 +213,8 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Additional top-level options for the server's configuration file, such as C(max_lease_ttl). See docs/server-options.md.
+          Additional top-level options for the server's configuration file, such as C(max_lease_ttl).
+          See docs/runbooks/change-setting.md#server-options.
       vault_server_audit_devices:
         type: list
         elements: dict

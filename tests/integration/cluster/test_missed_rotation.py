@@ -76,7 +76,12 @@ def test_a_healthy_cluster_needs_no_restart(nodes):
 
 def test_the_command_of_the_runbook_makes_a_node_step_down(nodes):
     active = nodes.active()
-    command = Page("docs/runbooks/full-disk.md").block("step_down", {"vault-ifca": active}).splitlines()[-1]
+    command = (
+        Page("docs/runbooks/damaged-node.md")
+        .section("A disk is full")
+        .block("step_down", {"vault-ifca": active})
+        .splitlines()[-1]
+    )
 
     code, output = shell(nodes, command, nodes.ceremony.root_token().reveal())
 

@@ -33,7 +33,9 @@ def validation(file: Path) -> subprocess.CompletedProcess[str]:
 
 
 def test_the_server_accepts_the_example_of_the_manual(tmp_path: Path, authority: Authority) -> None:
-    example = yaml.safe_load(Page("docs/server-options.md").block("vault_server_listener_options"))
+    example = yaml.safe_load(
+        Page("docs/runbooks/change-setting.md").section("Server options").block("vault_server_listener_options")
+    )
     (server,) = Cluster(tmp_path, ["infn"], authority).servers
 
     result = validation(add_options(server, example["vault_server_options"], example["vault_server_listener_options"]))

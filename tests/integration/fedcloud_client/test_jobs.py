@@ -1,4 +1,4 @@
-"""A job logs in with the client alone, as docs/other-tools.md shows, with the logins of docs/runbooks/job-login.md."""
+"""A job logs in with the client alone, as docs/other-tools.md shows, with the logins of docs/runbooks/programs.md."""
 
 import http.server
 import json
@@ -25,7 +25,9 @@ PASSWORD = "of the VO"
 def approle(client_service):
     """Create the runbook's logins, and return the variables of its AppRole. test_other_tools.py applies them as a whole."""
     root, issuer = client_service.server.client(), client_service.checkin.issuer
-    for_job, for_approle, _ = map(yaml.safe_load, Page("docs/runbooks/job-login.md").blocks("yaml"))
+    for_job, for_approle, _ = map(
+        yaml.safe_load, Page("docs/runbooks/programs.md").section("Logins for jobs").blocks("yaml")
+    )
     policy = (ROOT / "files/policies/vo-read.hcl").read_text().replace("${vo}", f"{VO}/ci")
     root.write("sys/policies/acl/my-project", {"policy": policy})
     root.write("sys/auth/gitlab", {"type": "jwt"})

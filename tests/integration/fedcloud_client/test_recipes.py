@@ -58,7 +58,11 @@ def test_bao_uses_and_revokes_only_its_own_token(user, paste, password, variable
     other = user.service.login_with(user.variables["OIDC_ACCESS_TOKEN"])
     (user.home / ".vault-token").write_text(other)
     (user.home / "password.txt").write_text(password)
-    login = Page("docs/runbooks/job-login.md").block("with_login()", {PRODUCTION: user.variables["VAULT_ADDR"]})
+    login = (
+        Page("docs/runbooks/programs.md")
+        .section("Logins for jobs")
+        .block("with_login()", {PRODUCTION: user.variables["VAULT_ADDR"]})
+    )
     recipe = login + MANUAL.block("bao kv put", {"<subject>": user.subject})
 
     with user.audited() as requests:

@@ -14,7 +14,7 @@ from testkit.manual import Page, filled_in
 from testkit.system_programs import need
 from testkit.waiting import wait_for
 
-CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/orchestrators.md")
+CLIENT, ORCHESTRATORS = Page("docs/client.md"), Page("docs/vm-secrets.md").section("Orchestrators")
 REDIRECTED, WRONG_CERTIFICATE = 47, 60  # curl's exit codes
 # With this header, a standby responds as it does during an election: HTTP 307.
 ELECTION = """echo 'header = "X-Vault-No-Request-Forwarding: true"' >> .curlrc\n"""

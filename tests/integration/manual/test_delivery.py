@@ -13,7 +13,9 @@ from testkit.system_programs import need
 __all__ = ["service"]  # fixture
 
 SECRET = {"secrets/vos/vo.access.egi.eu/im/db": "secrets/vos/vo.one/im/app"}
-CREATE = typed(Page("docs/orchestrators.md").block("set -a", SECRET | {"/etc/secrets-login": "./secrets-login"}))
+CREATE = typed(
+    Page("docs/vm-secrets.md").section("Orchestrators").block("set -a", SECRET | {"/etc/secrets-login": "./secrets-login"})
+)
 
 
 @pytest.fixture

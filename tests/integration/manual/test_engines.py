@@ -48,7 +48,7 @@ def service(tmp_path_factory):
 @pytest.fixture(scope="module")
 def plan(service):
     """Apply the first two examples as an operator, and return the plan that the pull request had."""
-    mounts = variables(PAGE.block("root/generate/internal", {PRODUCTION: service.environment["VAULT_ADDR"]}))
+    mounts = variables(PAGE.block("path: transit", {PRODUCTION: service.environment["VAULT_ADDR"]}))
     logins = variables(PAGE.block("certs/my-project", {"inventory_dir ~ '/clients-ca.pem'": "vault_config_issuer_ca_file"}))
     declaration = declared(service, **mounts, **logins)
     markdown = as_job(service, declaration).succeeded()["markdown"]
@@ -97,7 +97,7 @@ def test_an_operator_creates_an_intermediate_ca_with_a_role_of_their_own(unchang
     service.server.run(own, jwt=service.checkin.token(OPERATOR), policy_dir=str(tmp_path)).succeeded()
     need("openssl")
     address = {PRODUCTION: service.environment["VAULT_ADDR"]}
-    function = Page("docs/runbooks/job-login.md").section("Log in with bao").block(values=address)
+    function = Page("docs/runbooks/programs.md").section("Logins for jobs").section("Log in with bao").block(values=address)
     sign = [
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.pem -subj /CN=Root",
         "printf 'basicConstraints=critical,CA:true\\nkeyUsage=keyCertSign,cRLSign\\n' > extensions",

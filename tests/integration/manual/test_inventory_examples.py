@@ -18,7 +18,7 @@ from testkit.stand_ins.checkin import CLIENT
 ACME, DNS, MONITORING = Page("docs/acme.md"), Page("docs/dns.md"), Page("docs/monitoring.md")
 MIGRATION, PROMETHEUS, TEAMS = Page("docs/migration.md"), Page("docs/prometheus.md"), Page("docs/teams.md")
 OPERATORS, USER_DNS = Page("docs/runbooks/operators.md"), Page("docs/runbooks/user-dns.md")
-VO_FOLDER = Page("docs/runbooks/vo-folder.md")
+VO_FOLDER = Page("docs/declarations.md").section("A folder for a VO")
 ENCRYPTED = "!vault |\n  $ANSIBLE_VAULT;1.1;AES256 …"
 VOS_OF_THE_LAB = Inventory("lab").templar("vault-iisas").template(trust_as_template("{{ vault_config_vos }}"))
 ADD_VO = VO_FOLDER.block(
@@ -33,7 +33,7 @@ DECLARATIONS = [
     OPERATORS.block("vault_config_operator_client_ids", {"oidc-agent": CLIENT}),
     OPERATORS.block("vault_config_operators:", {"4b96…@egi.eu": OPERATOR}),
     Page("docs/key-ceremony.md").block("vault_config_operators:", {"4b96…@egi.eu": OPERATOR}),
-    Page("docs/runbooks/job-login.md").block("vault_config_orchestrators"),
+    Page("docs/runbooks/programs.md").section("Logins for jobs").block("vault_config_orchestrators"),
 ]
 OTHERS = [
     ACME.block("tls_source: acme", {"!vault …": "a2V5", "…": "account"}),
@@ -57,7 +57,7 @@ OTHERS = [
     Page("docs/backup.md").block("[s3]", {"{{ backup_s3_secret_key }}": "horse"}),
     Page("docs/budgets.md").block("storage_limits_exceptions"),
     Page("docs/playbooks.md").block("egi_secrets_own_variables"),
-    Page("docs/server-options.md").block("vault_server_listener_options"),
+    Page("docs/runbooks/change-setting.md").section("Server options").block("vault_server_listener_options"),
 ]
 
 

@@ -1,4 +1,4 @@
-"""The login with `bao` of docs/runbooks/job-login.md uses and revokes only its own token, also if it fails."""
+"""The login with `bao` of docs/runbooks/programs.md uses and revokes only its own token, also if it fails."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from testkit.local.recipes.shells import PRODUCTION, environment, run, terminal
 from testkit.local.servers import Cluster
 from testkit.manual import Page
 
-PAGE = Page("docs/runbooks/job-login.md")
+PAGE = Page("docs/runbooks/programs.md").section("Logins for jobs")
 CREDENTIALS = PAGE.section("Create the credentials").block()
 
 

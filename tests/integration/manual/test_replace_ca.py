@@ -1,4 +1,4 @@
-"""A CA expires or is lost, the programs of a node report it, and an operator follows docs/runbooks/replace-ca.md."""
+"""A CA expires or is lost, the programs of a node report it, and an operator follows docs/engines.md."""
 
 import datetime as dt
 import json
@@ -27,7 +27,7 @@ from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
-PAGE = Page("docs/runbooks/replace-ca.md")
+PAGE = Page("docs/engines.md").section("Replace the CA")
 CHECK = "PkiIssuerExpires"
 
 
@@ -170,7 +170,7 @@ def test_a_lost_ca_is_reported_until_it_is_imported_with_the_runbook(node, recei
 
     (failure,) = run_config(node, mounts, page.block('path "pki/'), logins=own_role())
 
-    assert "replace-ca.md#if-the-mount-has-lost-its-ca" in failure
+    assert "engines.md#if-the-mount-has-lost-its-ca" in failure
     problems, failing, _ = reported(node, receiver)
     assert sorted(each.partition(" (")[0] for each in problems) == [
         f"{CHECK}: The mount {path}/ has lost its CA" for path in ("issuing", "pki")

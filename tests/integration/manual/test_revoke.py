@@ -1,4 +1,4 @@
-"""An operator follows docs/runbooks/revoke-certificate.md and replace-ssh-ca.md, with the mounts of docs/engines.md."""
+"""An operator follows docs/engines.md to revoke a certificate and to replace an SSH CA."""
 
 import time
 
@@ -17,8 +17,8 @@ from testkit.waiting import wait_for
 
 pytestmark = pytest.mark.long
 
-PAGE = Page("docs/runbooks/revoke-certificate.md")
-SSH_PAGE = Page("docs/runbooks/replace-ssh-ca.md")
+PAGE = Page("docs/engines.md").section("Revoke a certificate")
+SSH_PAGE = Page("docs/engines.md").section("Replace an SSH CA")
 
 
 @pytest.fixture(scope="module")
@@ -34,7 +34,7 @@ def paste(node, tmp_path):
 
 
 def example(node, path):
-    block = Page("docs/engines.md").block("root/generate/internal", {PRODUCTION: node.service.environment["VAULT_ADDR"]})
+    block = Page("docs/engines.md").block("path: transit", {PRODUCTION: node.service.environment["VAULT_ADDR"]})
     return next(each for each in yaml.safe_load(block)["vault_config_mounts"] if each["path"] == path)
 
 

@@ -19,10 +19,10 @@ from testkit.system_programs import need
 
 pytestmark = pytest.mark.long
 
-IDENTITY = Page("docs/runbooks/identity-changes.md")
-LOST_MOUNT = Page("docs/runbooks/lost-mount.md")
-REVOKE_ROOT = Page("docs/runbooks/revoke-root.md")
-VO_FOLDER = Page("docs/runbooks/vo-folder.md")
+IDENTITY = Page("docs/runbooks/remove-user.md").section("A subject changes")
+LOST_MOUNT = Page("docs/runbooks/restore-secrets.md").section("A mount was deleted")
+REVOKE_ROOT = Page("docs/runbooks/generate-root.md").section("Revoke the first token")
+VO_FOLDER = Page("docs/declarations.md").section("A folder for a VO")
 VALUES = {"password": "@ä\n-", "data": 5432, "id": 2**70 + 1, "more": {"on": True, "list": [None, 0.5]}}
 
 
@@ -120,7 +120,7 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
     ("recipe", "path", "content"),
     [
         (
-            Page("docs/runbooks/show-drift.md").block("with_login"),
+            Page("docs/runbooks/pull-request.md").section("Show drift").block("with_login"),
             "sys/policies/acl/old",
             {"policy": 'path "old" { capabilities = ["read"] }'},
         ),
@@ -131,7 +131,7 @@ def test_the_deletion_of_a_mount_is_found_and_the_new_mount_is_accepted(node, tm
 def test_a_configurator_deletes_an_object_only_with_their_own_login(
     node, tmp_path, address, as_root, *, recipe, path, content
 ):
-    steps = Page("docs/runbooks/job-login.md").block("with_login()", address) + recipe
+    steps = Page("docs/runbooks/programs.md").section("Logins for jobs").block("with_login()", address) + recipe
     (tmp_path / ".vault-token").write_text(as_root["VAULT_TOKEN"])
     node.root.write(path, content)
 

@@ -36,7 +36,10 @@ def keyring():
         (Page("docs/upgrading.md").block("-m venv"), ["python3.15", "mv", "python3.15"]),
         (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["pip", "ansible-galaxy", "pip"]),
         (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
-        (Page("docs/runbooks/identity-changes.md").block("secret logout"), ["fedcloud"] * 5 + ["rm"]),
+        (
+            Page("docs/runbooks/remove-user.md").section("A subject changes").block("secret logout"),
+            ["fedcloud"] * 5 + ["rm"],
+        ),
         (Page("docs/monitoring.md").block("operate.test_alarm"), ["ansible-playbook"] * 2),
         (Page("docs/migration.md").block("vault policy write"), ["vault"] * 2),
         (Page("docs/runbooks/damaged-node.md").section("Start it again").block(), ["chown", "systemctl", "systemctl"]),
@@ -272,7 +275,11 @@ def test_a_new_controller_can_decrypt_with_a_smart_card(tmp_path, keyring):
     keyring.gpg("--expert", "--delete-keys", fingerprint)
     variables = environment(tmp_path) | {"GNUPGHOME": str(keyring.path)}
     run("git init && git add . && git -c user.name=Jo -c user.email=jo@test commit -m key", tmp_path / "origin", variables)
-    recipe = Page("docs/runbooks/lost-controller.md").block("git clone", {"<URL of your repository>": "origin"})
+    recipe = (
+        Page("docs/runbooks/without-ansible.md")
+        .section("Replace a lost controller")
+        .block("git clone", {"<URL of your repository>": "origin"})
+    )
     assert keyring.fingerprints() == []
 
     assert run(recipe, tmp_path, variables).returncode == 0

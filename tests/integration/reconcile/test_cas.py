@@ -107,7 +107,7 @@ def test_the_advice_for_a_root_without_an_issuer_works(service, at):
 
     (problem,) = service.run(pki(at, {CA: ROOT_CA})).problems
 
-    assert "remove the CA from `objects` and declare it in a new mount. See docs/runbooks/replace-ca.md#" in problem
+    assert "remove the CA from `objects` and declare it in a new mount. See docs/engines.md#" in problem
     service.converge(pki(at, {}), pki(f"{at}-2", {CA: ROOT_CA}))
 
 

@@ -1,4 +1,4 @@
-"""A node that could not open its audit file when it became active. See docs/runbooks/full-disk.md."""
+"""A node that could not open its audit file when it became active. See docs/runbooks/damaged-node.md."""
 
 import signal
 

@@ -16,7 +16,7 @@ vault_config_vos:
 # Programs with their own client at Check-in (docs/runbooks/programs.md).
 vault_config_portals: []
 vault_config_service_accounts: []
-# Services that start VMs or containers with secrets of a VO (docs/orchestrators.md).
+# Services that start VMs or containers with secrets of a VO (docs/vm-secrets.md#orchestrators).
 vault_config_orchestrators: []
 
 # For the migration (docs/migration.md), declare the programs that use EGI's current service. Otherwise they cannot log in after

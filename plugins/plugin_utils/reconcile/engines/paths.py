@@ -50,7 +50,7 @@ class ObjectType:
         return bool(re.fullmatch(self.path.replace("+", _NAME), path))
 
 
-# For docs/runbooks/revoke-certificate.md. Reading a certificate needs no permission.
+# For docs/engines.md#revoke-a-certificate. Reading a certificate needs no permission.
 _REVOKING = (
     ("certs/", "list"),
     ("certs/detailed/", "list"),

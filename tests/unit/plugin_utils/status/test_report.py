@@ -230,7 +230,7 @@ def test_a_healthy_service_has_no_problems() -> None:
     [
         (
             {"restart_pending": ["openbao.hcl changed"]},
-            ["Restart pending on vault-infn", "openbao.hcl", "restart-pending.md"],
+            ["Restart pending on vault-infn", "openbao.hcl", "#restart-pending"],
         ),
         ({"reload_pending": ["another certificate"]}, ["Reload pending on vault-infn", "rotate_tls", "rotate-tls.md"]),
         (STOPPED, ["The server on vault-infn is stopped", "health-checks.md#"]),
@@ -581,7 +581,7 @@ def test_a_changed_policy_is_a_problem() -> None:
     status = service_status(inventory(vault_config_outcome={"plan": plan, "foreign": ["policy:by-hand"]}))
     (finding,) = status.todo
     assert finding.what.startswith("The configuration differs from the inventory: update policy:personal.")
-    assert finding.runbook == "docs/runbooks/show-drift.md"
+    assert finding.runbook == "docs/runbooks/pull-request.md"
     assert "Nothing needs doing" not in screen(status)
     assert any("policy:by-hand" in note for note in status.notes)
 
