@@ -158,7 +158,7 @@ def test_the_keys_of_the_operators_are_shown_with_their_fingerprints(tmp_path, k
 
 
 def test_a_root_token_is_not_used_to_discard_itself(tmp_path):
-    recipe = Page("docs/runbooks/generate-root.md").block("operate.discard_root")
+    recipe = Page("docs/runbooks/generate-root.md").section("Steps").block("operate.discard_root")
     variables = environment(tmp_path, **{"ansible-playbook": 'echo "${VAULT_TOKEN-none}"'}) | {"VAULT_TOKEN": "root"}
 
     assert output_of(recipe, tmp_path, variables) == "none\n"
