@@ -40,7 +40,7 @@ def keyring():
             Page("docs/runbooks/remove-user.md").section("A subject changes").block("secret logout"),
             ["fedcloud"] * 5 + ["rm"],
         ),
-        (Page("docs/monitoring.md").block("operate.test_alarm"), ["ansible-playbook"] * 2),
+        (Page("docs/monitoring.md").block("--ask-vault-pass &&"), ["ansible-playbook"] * 2),
         (Page("docs/migration.md").block("vault policy write"), ["vault"] * 2),
         (Page("docs/runbooks/damaged-node.md").section("Start it again").block(), ["chown", "systemctl", "systemctl"]),
         (Page("docs/teams.md").block("git commit -S"), ["team-gpg", "git", "git", "git"]),

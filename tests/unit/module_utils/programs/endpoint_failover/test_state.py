@@ -241,11 +241,13 @@ def test_readers_never_see_a_partial_state_file(tmp_path: Path) -> None:
 
     reading = threading.Thread(target=read)
     reading.start()
-    for turn in range(50):
+    turn = 0
+    while reading.is_alive() and min(turn, len(seen)) < 50:
+        turn += 1
         StateFile(tmp_path).save(replace(MEMORY, stalled=turn), ANSWERS)
     ended.set()
     reading.join()
-    assert len(seen) > 10 and set(seen) == {""}
+    assert len(seen) >= 50 and set(seen) == {""}
 
 
 # --- settings that changed
