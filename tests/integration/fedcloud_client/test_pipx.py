@@ -59,7 +59,6 @@ def install(user, run, monkeypatch):
 def test_installation_from_a_git_url_says_how_to_add_egis_other_subcommands(user, run, install):
     url = {"<URL of this repository>": f"file://{ROOT}"}
     (command,) = {  # the pages agree
-        Page("README.md").block("pipx install", url).strip(),
         Page("docs/client.md").block("pipx install", url).strip(),
         typed(Page("docs/client-guide.md").block("pipx install", url)).splitlines()[0],
     }

@@ -16,7 +16,7 @@ from testkit.paths import ROOT
 
 pytestmark = pytest.mark.long
 
-README, PLAYBOOKS, UPGRADING = Page("README.md"), Page("docs/playbooks.md"), Page("docs/upgrading.md")
+GUIDE, PLAYBOOKS, UPGRADING = Page("docs/guide.md"), Page("docs/playbooks.md"), Page("docs/upgrading.md")
 GALAXY_YML = yaml.safe_load((ROOT / "galaxy.yml").read_text())
 OLD_COMMIT, OLD_VERSION = "c72d7fc6", "2.0.0"  # the last release that runs with Python 3.11
 GET_PYTHON = PLAYBOOKS.block("micromamba create")
@@ -86,7 +86,7 @@ def assert_that_the_release_works(commands, service, variables, authority):
 def test_a_new_operator_installs_the_collection_and_uses_it_in_a_new_terminal(
     home, variables, without_galaxy, service, authority
 ):
-    output_of(GET_PYTHON + without_galaxy(README.block("-m venv")) + README.block("git init"), home, variables)
+    output_of(GET_PYTHON + without_galaxy(GUIDE.block("-m venv")) + GUIDE.block("git init"), home, variables)
     assert (home / "my-secrets/inventory/hosts.yml").exists()
     (home / ".bashrc").write_text(PLAYBOOKS.block("GPG_TTY"))
 

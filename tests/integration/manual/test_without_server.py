@@ -17,7 +17,7 @@ from testkit.paths import ROOT
 from testkit.pgp_homes import PgpHome
 from testkit.system_programs import need
 
-README = Page("README.md")
+GUIDE = Page("docs/guide.md")
 STATUS = Page("docs/runbooks/show-status.md").block("output=json")
 RELEASE = {"<URL of this repository>": "file:///collection"}
 
@@ -32,7 +32,7 @@ def keyring():
 @pytest.mark.parametrize(
     ("recipe", "programs"),
     [
-        (README.block("-m venv", RELEASE), ["python3.15", "pip", "ansible-galaxy", "pip"]),
+        (GUIDE.block("-m venv", RELEASE), ["python3.15", "pip", "ansible-galaxy", "pip"]),
         (Page("docs/upgrading.md").block("-m venv"), ["python3.15", "mv", "python3.15"]),
         (Page("docs/upgrading.md").block("ansible-galaxy", RELEASE), ["pip", "ansible-galaxy", "pip"]),
         (Page("docs/runbooks/pull-request.md").block("git switch main"), ["git", "git", "ansible-playbook"]),
@@ -44,7 +44,7 @@ def keyring():
         (Page("docs/migration.md").block("vault policy write"), ["vault"] * 2),
         (Page("docs/runbooks/damaged-node.md").section("Start it again").block(), ["chown", "systemctl", "systemctl"]),
         (Page("docs/teams.md").block("git commit -S"), ["team-gpg", "git", "git", "git"]),
-        (Page("docs/guide.md").block("git add"), ["git", "git"]),
+        (GUIDE.block("git add"), ["git", "git"]),
         (Page("docs/client.md").block("shared --ask"), ["fedcloud", "fedcloud", "secrets-for-vm"]),
         (Page("docs/client-guide.md").block("login --vo"), ["fedcloud", "fedcloud"]),
     ],
@@ -165,7 +165,7 @@ def test_a_root_token_is_not_used_to_discard_itself(tmp_path):
 
 
 def test_a_repository_is_created_only_in_the_copy_of_the_example(tmp_path):
-    recipe = README.block("git init")
+    recipe = GUIDE.block("git init")
 
     assert run(recipe, tmp_path, environment(tmp_path)).returncode != 0
     assert not list(tmp_path.rglob(".git"))
