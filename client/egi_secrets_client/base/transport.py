@@ -23,6 +23,7 @@ PATIENCE = 15  # timeout in seconds for finding a working address; long enough f
 PROOF_LIFETIME = 0.05  # seconds for which a confirmed write takes the place of a ping
 TIMEOUT = 30  # seconds without data after which a request fails
 RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # seconds; each is multiplied by a random factor of 0.5 to 1.5
+# The server sends Retry-After only with `enable_rate_limit_response_headers` in sys/quotas/config, which is off by default.
 MAX_BLOCKED = 120  # seconds for which a request waits in total, if the header Retry-After asks for that
 UNKNOWN_CA_CODES = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
 

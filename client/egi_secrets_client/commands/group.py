@@ -25,7 +25,8 @@ def secret_group(subcommand: str = "") -> click.Group:
     """Return the command group. For a known `subcommand`, import only its module, so that the command starts faster."""
     group = click.Group(
         "secret",
-        help="Store and read secrets in the secret management service.",
+        help="Store and read secrets in the secret management service.\n\n"
+        "The exit code is 2 for a wrong command line, and 1 for other errors, except in `diff` and `run`.",
         no_args_is_help=False,
         context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 120},
     )

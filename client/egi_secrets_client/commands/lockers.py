@@ -54,6 +54,9 @@ def create(
     """Create a locker, and print its token.
 
     With --env-file, the default is 2 uses: this command stores the values, and one `run --env-file` reads them.
+    A variable in a reference must have the same value for both commands. Encrypted secrets are refused.
+
+    --ttl is at most 768h. Storing a secret costs one use.
     """
     if num_uses is None:
         num_uses = 2 if env_files else 10

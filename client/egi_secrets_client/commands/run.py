@@ -101,6 +101,11 @@ def run(
     With the token of `locker create --env-file`, the references of that file are read from the locker.
 
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
+
+    A variable is limited to 128 KiB, and overrides an inherited one. Two different values for one name are an error, except
+    that a later secret of --no-prefix, or a file of --env-file, overrides an earlier secret.
+
+    The exit code is 127 if the command is not found, 126 if it cannot be started, and otherwise the command's own.
     """
     check_vo(options["vo"])
     file_arguments = [(each, binary_file) for each in files] + [(each, True) for each in decoded]

@@ -40,6 +40,9 @@ def undo(
 
     With --recursive, secrets that have changed since are kept, and a second `undo` changes nothing. --force then skips
     the question, continues without undo copies, and goes back past commands that have written nothing.
+
+    By default (FEDCLOUD_UNDO=1), a command that cannot make an undo copy warns you and continues. With
+    FEDCLOUD_UNDO=required, it changes nothing and fails. With FEDCLOUD_UNDO=0, it makes no copy.
     """
     check_dry_run(dry_run=dry_run, recursive=recursive)
     if not recursive:

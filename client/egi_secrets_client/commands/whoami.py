@@ -30,7 +30,7 @@ class Ignored(TypedDict):
 
 
 class Identity(TypedDict):
-    """The result of `whoami`. docs/client.md describes the fields."""
+    """The result of `whoami`. Its help text describes the fields."""
 
     service: str
     subject: str | None
@@ -50,6 +50,10 @@ def whoami(*, typed: str | None, output_format: str, **options: str | None) -> N
 
     With --vo, also show whether you may read and write the VO's folder, or its SUBFOLDER.
     This consumes no use of the locker in FEDCLOUD_LOCKER_TOKEN.
+    The audit log can show a read and an empty write of `egi-secrets-probe`, which stores nothing.
+
+    The JSON fields are service, subject, credential (its wording can change), ignored (a list of credential and subject),
+    expires, folder and access (the booleans read and write). An unknown value is null.
     """
     path = TOP if typed is None else parse_path(typed, "folder")
     if typed and not options["vo"]:

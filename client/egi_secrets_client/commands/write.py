@@ -116,6 +116,9 @@ def put(
 
     With --recursive, give one @FILE or -. Existing secrets with other values are then replaced only with --force.
 
+    A secret is limited to 1 MiB and 500 keys, and a binary file to 750 kB. --generate uses 32 letters and digits.
+    A new number of four or more digits needs --allow-numbers, unless its key names a port, an ID, a size or a time.
+
     With FEDCLOUD_UNDO=required, the secret is changed only if `undo` can restore it.
     """
     _begin(typed, options["vo"], recursive=recursive, dry_run=dry_run)

@@ -1,4 +1,4 @@
-"""Validates user input: names, addresses and comments. docs/user-dns.md states these rules."""
+"""Validates user input: names, addresses and comments. docs/user-dns.md summarises these rules."""
 
 from __future__ import annotations
 
