@@ -1,4 +1,4 @@
-"""Finds mistakes in the command line and the inventory that Ansible does not report. docs/playbooks.md has the rules."""
+"""Finds mistakes in the command line and the inventory that Ansible does not report."""
 
 import fnmatch
 import re

@@ -108,7 +108,8 @@ def decide(content: Mapping[str, Any], checkout: Checkout | None, operator: str,
     if checkout is None:
         why = (
             f"{record or 'Another run has recorded a commit'}, but git is not installed or finds no checkout of your "
-            "inventory. Run the playbook from a clone."
+            "inventory. Run the playbook from a clone. If you have moved the main clone of a worktree, run "
+            "`git worktree repair` there."
         )
         return in_doubt(why, required=required)
     if record is None:
