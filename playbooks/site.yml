@@ -1,10 +1,19 @@
 # Installs the whole service, and corrects what differs from the inventory. Safe to run at any time: if nothing differs, it changes
 # nothing. It can restart the DNS and DynDNS servers, and an OpenBao that is stuck in joining. It does not restart a member of the
 # cluster, which would be sealed: egi.secrets.operate.upgrade_cluster does.
+# Guide: docs/runbooks/stand-up.md
 #
+# What it does    It runs these steps, each of which is also a playbook in egi.secrets.deploy: check, dns, dyndns, vault, config, backup,
+#                 failover, user_dns, monitoring, teams, verify. It skips the optional parts that the inventory lacks. It loads a new
+#                 certificate only if the current one is missing or clients reject it. To replace a working one, use rotate_tls.
+# Requirements    You need SSH and sudo on the hosts, HTTPS access to the nodes, the TLS files, the operators' public PGP keys, and an
+#                 operator's login (docs/playbooks.md). If a node is sealed, you need your PGP key.
+# Safety checks   It stops before a harmful change: for example, for an invalid inventory, certificate or release, a port that is in
+#                 use, a running member that the inventory lacks, or an unseal bundle that is missing or belongs to another cluster.
 # Options         -e returning_operator=NAME admits a removed operator again (docs/playbooks.md#checkouts).
 #                 -e generate_keys=true generates the declared keys that a restored backup lacks.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
+# If interrupted  Run the playbook again. Decrypted shares and tokens exist only in memory, so none is left behind.
 ---
 - name: Validate the inventory and the hosts
   ansible.builtin.import_playbook: deploy/check.yml

@@ -1,6 +1,11 @@
 # Configures auth methods, policies, VOs and rate limits, and revokes the first root token when operators can log in.
 # Guide: docs/runbooks/stand-up.md
 #
+# Requirements    You need an operator's login (docs/playbooks.md). Without an active node, nothing is configured.
+# Safety checks   It rejects a plan that would lock operators out, or that replaces all vault_config_client_ids at once, unless a new
+#                 client is also the operators'. It rejects unknown fields, which the server would ignore. To learn the fields of a new
+#                 auth method, it first enables the method without settings and roles.
+# Options         -e vault_config_lock_out_all_vos=true confirms a plan in which every VO loses one of its ways to log in.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Check the input and the hosts

@@ -1,8 +1,11 @@
 # Installs the servers on the hosts in the group `vault`, and joins them into one cluster.
 # Guide: docs/runbooks/stand-up.md
 #
-# The playbook restarts a server only if that server hangs while it is joining the cluster.
-#
+# What it does    It installs the server, its TLS files and firewall rules, and starts stopped servers. It initialises a new cluster,
+#                 copies the unseal bundle to all nodes, sends your share to sealed nodes, and verifies that all members are healthy
+#                 voters. A new server stays stopped until it can join an unsealed node. It restarts only a server that hangs in joining.
+# Safety checks   A new cluster needs clocks that agree (vault_cluster_max_clock_offset), PGP keys that stay valid
+#                 (vault_cluster_key_min_days), and no operator who can unseal alone. On an existing cluster, these are warnings.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Check the input and the hosts

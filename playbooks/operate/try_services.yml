@@ -2,10 +2,15 @@
 # Runbook: docs/runbooks/try-services.md
 #
 # What it does    It downloads and verifies the release. On temporary servers on the controller, it tests that release, and tries the
-#                 inventory's logins. It prints one line for each step. It never contacts the nodes or a running service.
-# Requirements    You need an access token (docs/playbooks.md). You need no host, SSH, root, PGP key or TLS file.
-# Options         -e vo=<name> also tries the device login for that VO. You sign in with a browser.
+#                 inventory's logins. It prints one line for each step. It never contacts the nodes or a running service. The
+#                 temporary server keeps its data in memory, listens on a private socket, and uses HTTPS_PROXY. It has no audit devices,
+#                 rate limits or teams, and none of your own mounts and auth methods.
+# Requirements    You need an access token (docs/playbooks.md) and gpg. VAULT_TOKEN is ignored. You need no host, SSH, root, PGP key
+#                 or TLS file.
+# Options         -e vo=<name> also tries the device login for that VO. You sign in with a browser, within ten minutes.
 #                 -e dyndns=<generic name> also sends the name's current address to the DynDNS service, once. Read the runbook first.
+#                 -e vault_server_cache_dir=<empty directory> downloads a cached release again.
+#                 -e vault_server_upstream_architecture=<amd64 or arm64> selects your controller's CPU, if the release cannot be run.
 # Host down       Not affected, because it connects to no host.
 # If interrupted  Run the playbook again. The temporary server ends with the playbook.
 # Exit code       The exit code is 2 if a step has failed. A step that was not tested does not change it.
