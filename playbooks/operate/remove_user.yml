@@ -4,9 +4,11 @@
 # What it does    It takes a backup, and waits until another host has verified it. It then revokes the user's tokens, and deletes
 #                 their secrets without reading them. A blocked user stays blocked, also in the Dynamic DNS for users, where their
 #                 hosts are not deleted. Finally, it takes a second backup that includes the removal.
-# Requirements    You need an operator's login (docs/playbooks.md), and SSH access to the nodes and the Dynamic DNS host.
+# Requirements    You need an operator's login (docs/playbooks.md), and SSH and sudo on the nodes, the backup hosts and the Dynamic
+#                 DNS host.
 # Options         -e person=<full subject at Check-in> selects the user (required).
-#                 -e new_backup=false skips both backups, and relies on the newest verified backup.
+#                 -e new_backup=false skips both backups, and relies on the newest verified backup. Later writes are lost.
+#                 --check only checks the subject and the backups.
 # Safety checks   Nothing is deleted without a verified backup. A shortened subject is rejected, and you cannot remove yourself.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. It names the backup of the first run. Until then, the user may be blocked.

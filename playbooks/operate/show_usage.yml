@@ -1,5 +1,5 @@
 # Shows which users and VOs use the most storage.
-# Runbook: docs/runbooks/remove-user.md
+# Runbook: docs/runbooks/remove-user.md#a-user-stores-too-much
 #
 # What it does    It adds up the sizes of the records in a snapshot, and prints the largest folders. It reads no value and changes
 #                 nothing.
