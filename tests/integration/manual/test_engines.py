@@ -1,5 +1,7 @@
 """The examples of docs/engines.md and their permissions, with the lab's configuration."""
 
+import ssl
+import stat
 import subprocess
 
 import pytest
@@ -9,7 +11,7 @@ from ansible.template import trust_as_template
 from testkit.access_matrix import read_matrix
 from testkit.local.configured import OPERATOR
 from testkit.local.personas import CAPABILITY_LETTERS, MATRIX, running
-from testkit.local.recipes.shells import environment, run
+from testkit.local.recipes.shells import environment, output_of, run
 from testkit.local.reconcile.review import JOB, as_job, declared
 from testkit.manual import Page
 from testkit.paths import ROOT
@@ -82,6 +84,30 @@ def test_access_matrix(service, persona):
         return {CAPABILITY_LETTERS.get(name) for name in names} & set(row.tries)
 
     assert {row.path: letters(row) for row in ENGINES.rows} == {row.path: set(row.may(persona)) for row in ENGINES.rows}
+
+
+@pytest.mark.usefixtures("plan")
+def test_a_client_gets_a_certificate_and_keeps_it_if_a_renewal_is_refused(service, tmp_path, each_shell):
+    need("openssl")
+    page, root, bundle = PAGE.section("Issue a certificate"), service.server.client(), tmp_path / "app-bundle.pem"
+    root.write("sys/policies/acl/web-certificates", {"policy": page.block("capabilities")})
+    token = root.write("auth/token/create", {"policies": ["web-certificates"]})["auth"]["client_token"]
+    issue = page.block("bao write", {PRODUCTION: service.environment["VAULT_ADDR"]})
+    shell = environment(tmp_path) | each_shell | {"VAULT_CACERT": str(service.server.cluster.ca_file)}
+
+    assert "app.example.org" in output_of(issue, tmp_path, shell | {"VAULT_TOKEN": token})
+
+    (tmp_path / "ca.pem").write_text(root.read("pki/cert/ca")["certificate"])
+    output_of("openssl verify -CAfile ca.pem app-bundle.pem", tmp_path, shell)
+    ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(bundle)  # fails unless the file has the certificate's key
+    assert stat.S_IMODE(bundle.stat().st_mode) == 0o600
+
+    before = bundle.read_text()
+    refused = run(issue, tmp_path, shell | {"VAULT_TOKEN": service.persona("configurator")})
+
+    assert refused.returncode != 0
+    assert "permission denied" in refused.stderr
+    assert {each.name: each.read_text() for each in tmp_path.glob("app-bundle*")} == {bundle.name: before}
 
 
 @pytest.fixture
