@@ -44,7 +44,7 @@ DUE = Check("TeamSecretDue", WARNING, SERVICE, pages.TEAMS, "A team's secret mus
     labels=("what",), routine=True)
 # The delay gives a newly declared host time to store its first password.
 ROOT = Check("TeamRootPasswordOld", WARNING, SERVICE, pages.TEAMS, "A team's host does not rotate its root password.",
-    "Ask the team to check that the host is running and can reach the service.",
+    "Ask the team to read `journalctl -u team-host` on the host, and to check that it can reach the service.",
     delay="15m", labels=("what",))
 PERMISSIONS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
     "A team's permissions were changed, or an approval was bypassed, in the last hour.",
@@ -52,7 +52,7 @@ PERMISSIONS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
     labels=("what",))
 STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS,
     f"team-watch has not worked for {_MAX_REPORT_AGE // 60} min.",
-    "Read `journalctl -u team-watch` on the node. `egi.secrets.deploy.teams` reinstalls the job.",
+    "Read `journalctl -u team-watch` on the node. If the node is new or the cluster was restored, run `egi.secrets.site`.",
     delay="5m", caused_by=(SOURCE.unit, "team-watch.service"), promql=f"""{FOUND} or on (instance)
     (up{{job="secrets"}} == 1 unless on (instance) secrets_team_watch_timestamp_seconds)
     and on () secrets_team_watch_timestamp_seconds""")

@@ -27,7 +27,15 @@ def arguments() -> argparse.Namespace:
     run = commands.add_parser("run", help="run all tasks that are due, as the timer does")
     run.add_argument("--json", action="store_true", help="print the changes, warnings and notes as JSON")
     commands.add_parser("certificates", help="install new TLS keys, and reload their services")
-    rotate = commands.add_parser("root-password", help="rotate the root password if it is due")
+    rotate = commands.add_parser(
+        "root-password",
+        help="rotate the root password if it is due",
+        description="A timer checks every five minutes. A rotation is due if the password is old, has been read, or differs "
+        "from the stored one. A root that passwd -l has locked stays locked, but one without any password gets one.",
+        epilog="A password has six groups such as Ak3mp, and is set through PAM. It satisfies pam_pwquality with "
+        "minclass=4, minlen up to 35, credits down to -5, maxrepeat=1 and maxclassrepeat=2. If PAM rejects it, the old one "
+        "stays valid.",
+    )
     rotate.add_argument("--now", action="store_true", help="rotate the password even if it is not due")
     follow = commands.add_parser("watch", help="on a node: record reads of root passwords, and report problems")
     follow.add_argument("--now", action="store_true", help="check the rotation dates now, not only every ten minutes")
