@@ -1,6 +1,7 @@
 """Generate the alert rules and docs/health-checks.md from the health checks. With --check, fail if either is outdated."""
 
 import argparse
+import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -62,9 +63,14 @@ def alert(check: model.Check) -> str:
     return f"`{check.alert}`{delay}"
 
 
-def title(page: str) -> str:
-    """Return the text of the link to a runbook."""
-    return "the list of runbooks" if page.endswith("/index.md") else Path(page.partition("#")[0]).stem
+def title(link: str) -> str:
+    """Return the heading that a link points to, which is the page's title if the link has no anchor."""
+    page, _, anchor = link.partition("#")
+    headings: list[str] = re.findall(r"(?m)^#+ (.+)", (ROOT / page).read_text(encoding="utf-8"))
+    for heading in headings:
+        if anchor in ("", re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-")):
+            return heading
+    sys.exit(f"{page} has no heading for #{anchor}. Correct the link in plugins/module_utils/health/.")
 
 
 def sections() -> Iterator[str]:

@@ -4,7 +4,11 @@
 # The nodes take encrypted backups in turn, and the other hosts store and verify them. Hosts in the group `backup` take no backups
 # themselves. If a node has no credentials yet, you need an operator's login (docs/playbooks.md).
 #
-# Host down       Continues on the other hosts, and names the hosts that it has not reached.
+# Safety checks   It tests the SSH logins between the hosts. It tests new settings for S3 or SFTP with an upload, except with --check.
+#                 If the upload fails, or takes more than 60 seconds, it deploys everything and then fails. Without a login, it adds no
+#                 recipient on a node that has some, and fails at its end. Its message says how to go on.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. Run it again when the host is back, because
+#                 that host cannot exchange backups with a new host until then.
 ---
 - name: Check the input and the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"

@@ -5,6 +5,7 @@
 # put its addresses into monitoring_clients. If monitoring_heartbeat_urls is set, the nodes send heartbeats. If monitoring_audit_host
 # is set, they send the audit log to that host (see docs/audit.md).
 #
+# Safety checks   It warns if the receiver refuses a heartbeat. egi.secrets.site fails then, and also if a node has never sent one.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Check the input, and find the hosts that are down

@@ -3,15 +3,17 @@
 #
 # What it does    It searches the current and the rotated audit files on each node, and prints a summary, the period that the files
 #                 cover, and the newest matching entries. It shows no secrets and changes nothing.
-# Requirements    You need SSH access to the nodes, and one of the first four options.
+# Requirements    You need SSH and sudo on the nodes, and one of the first four options.
 # Options         -e path=<path> shows who accessed this path or a path below it. Add -e changes=true to omit reads, or
-#                 -e refused=true to show only failed requests.
+#                 -e refused=true to show only failed requests. In a KV version 2 mount, you can omit data/ from the path.
 #                 -e person=<subject or name> shows what this user did. Add -e rotate=true to list each secret that the user has read
-#                 or written.
+#                 or written, from all audit files.
 #                 -e policy=<name> shows who changed this policy.
-#                 -e tokens=true shows lockers and wrapped responses that were opened twice, too late or never.
+#                 -e tokens=true shows lockers and wrapped responses that were opened twice, too late or never. The period may
+#                 contain up to 50,000 token uses on each node.
 #                 -e since=2026-12-01 -e before=2026-12-02T12:00 set the period, in UTC. The default is the last 24 hours.
-#                 -e lines=200 shows more than the newest 15 entries, and -e page=2 shows the entries before them.
+#                 -e lines=200 shows more than the newest 15 entries (at most 20,000), and -e page=2 shows the entries before them.
+#                 path and person also accept the shortened subjects of the result.
 # Safety checks   The run fails if the query is missing, a time is invalid, or a log cannot be read or parsed. An unreachable
 #                 node is reported, but is not an error.
 # Host down       Reports in its result what is missing because of that host.

@@ -3,9 +3,10 @@
 #
 # What it does    It restores the backup, without tokens and users' secrets, to a temporary server on a node, and submits your shares.
 #                 When the threshold is reached, it reads the data, stops the temporary server, and records the date for show_status.
-# Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH access to the nodes. Enough operators to reach the
-#                 threshold must run the playbook within one day.
-# Options         -e record=recovery-tests.md appends a dated entry to that file. Use it in the run that submits the last share.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH and sudo on the nodes. Enough operators to reach
+#                 the threshold must run the playbook within one day, after which the temporary server stops by itself.
+# Options         -e record=recovery-tests.md appends the date, the result, the backup, the share-holders and what was not tested
+#                 to that file. Use it in the run that submits the last share.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---

@@ -4,8 +4,9 @@
 # What it does    It makes one node report a problem for a limited time. The node's heartbeat stops, and Prometheus fires
 #                 SecretsTestAlarm.
 # Requirements    You need SSH and sudo on that node. The node must have a heartbeat or publish metrics.
-# Options         -e node=<host> selects the node. The default is the first node that is reachable.
-#                 -e for=30m sets the duration of the alarm. The default is 30 minutes.
+# Options         -e node=<host> selects the node. The default is the first node that is reachable. Its site must not be held.
+#                 -e for=30m sets the duration of the alarm. The default is 30 minutes. It must exceed the period plus the grace time
+#                 of your heartbeat receiver. To end it early, run `sudo systemctl stop secrets-test-alarm` on the node.
 # Host down       Not affected, unless you select that node.
 # If interrupted  No action is needed, because the alarm expires.
 ---

@@ -71,7 +71,8 @@ class ActionModule(Operation[Options]):
         if in_backup.bundle_id not in current.known_ids:
             raise CeremonyError(
                 f"The keys of the backup ({in_backup.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
-                "share was sent. Compare the unseal bundles of the operators, and find out which host sent this backup."
+                "share was sent. Run egi.secrets.operate.unseal, which fetches the newest bundle, and try again. If that "
+                "does not help, compare the unseal bundles of the operators, and find out which host sent this backup."
             )
         with suppress(BundleError):
             current = bundle.parse(options.node_bundle, "on the node")

@@ -392,7 +392,7 @@
   new: "path \"operations/data/holds/*\" {\n  capabilities = [\"create\", \"read\", \"update\", \"delete\"]"
   test: tests/integration/test_operate.py::test_a_checker_can_read_a_hold_but_not_create_one
 - fault: A request through a tunnel on a node passes for one of the node's programs
-  promise: docs/security.md, "logins of the nodes' programs"
+  promise: docs/security.md, "Other ports and logins"
   file: plugins/module_utils/common/own_server.py
   old: SOURCE = "127.82.0.1"
   new: SOURCE = "127.0.0.1"

@@ -372,7 +372,7 @@
   test: tests/integration/reconcile/test_engines.py::test_another_ca_with_the_same_fields_is_reported_until_it_is_declared_again
 
 - fault: The backup after a revocation is forgotten if the run is killed
-  promise: docs/backup.md, "it records in the service that a backup is owed"
+  promise: docs/backup.md, "Their next run takes the backup that is owed"
   file: plugins/plugin_utils/reconcile/apply.py
   old: owed.read(self.server, owed.BACKUP)
   new: '""'

@@ -177,7 +177,7 @@ def _entries_in_file(
         if path.suffix == ".gz" and (verify or last_invalid > 0):
             file.seek(0, os.SEEK_END)
     if last_invalid > 0 and not last_valid:
-        raise ValueError(f"line {last_invalid} of {path} is not an audit entry in JSON")
+        raise ValueError(f"line {last_invalid} of {path} is not an audit entry in JSON. The device must have no `prefix`")
     return time > last
 
 

@@ -81,8 +81,8 @@ argument_specs:
         type: str
         default: ""
         description: >-
-          Folder of an rclone remote to which this host copies its verified backups, such as C(s3:egi-backups). If empty, no copy is
-          made.
+          Folder of an rclone remote to which this host copies its verified backups, such as C(s3:egi-backups). After a change of
+          this folder, or of the remote's type or address, all backups are copied again. If empty, no copy is made.
       backup_rclone_config:
         type: str
         default: ""

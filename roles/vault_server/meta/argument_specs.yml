@@ -82,7 +82,12 @@ argument_specs:
         type: str
         default: ""
         description: URL of the signed list of checksums, such as HashiCorp's SHA256SUMS, if the release itself is not signed.
-      vault_server_signing_key_file: {type: str, default: "", description: Path of the publisher's public key on the controller.}
+      vault_server_signing_key_file:
+        type: str
+        default: ""
+        description: >-
+          Path of the publisher's public keys and their revocation certificates on the controller. A revoked key refuses a release, also
+          a cached one. An expired key gives a warning, and so does a cached release whose key is missing.
       vault_server_cache_dir:
         type: path
         default: >-

@@ -28,7 +28,12 @@ REQUESTED = "requested"  # flag file in STATE, created by a playbook: the job re
 
 def main() -> int:
     """Run one command, and return its exit code."""
-    parser = argparse.ArgumentParser(prog="secrets-backup", description=__doc__)
+    parser = argparse.ArgumentParser(
+        prog="secrets-backup",
+        description=__doc__,
+        epilog="`run` fails if no receiver has accepted a backup, or if a backup could not be verified. It retries a "
+        "verification for an hour if the disk or the temporary server has failed.",
+    )
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("run", help="send a backup if one is due, verify received ones, and copy them if a remote is set")
     commands.add_parser("status", help="print the state of the backups as JSON")

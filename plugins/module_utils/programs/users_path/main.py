@@ -1,6 +1,7 @@
 """Check that users can log in, and that the mounts and policies of their secrets exist and are unchanged.
 
 It also reads when the CAs of the declared `pki` mounts and their revocation lists expire.
+It checks the rate limits too, and records whether this node can take over.
 The active node checks, and stores the result in the cluster. Each node copies that result into its report.
 """
 
