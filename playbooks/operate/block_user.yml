@@ -4,15 +4,18 @@
 # What it does    It disables all logins of the user, permanently revokes their tokens and lockers, and verifies both. It lists
 #                 wrapped responses that can still be unwrapped. The user's secrets are kept. If you run the Dynamic DNS for users, it
 #                 then blocks the user and their hosts there. Finally, it takes a backup that includes the block.
+#                 Logins are refused from the first step on. A block never waits for another operator's run.
 # Requirements    You need an operator's login (docs/playbooks.md). Without SSH and sudo on the Dynamic DNS host, the user is
 #                 blocked in the cluster, but the run fails. Without SSH and sudo on the nodes, the run only warns that no backup was
 #                 taken.
-# Options         -e person=<subject at Check-in> selects the user (required).
+# Options         -e person=<subject at Check-in> selects the user (required). You can also give the name of an operator, or a
+#                 shortened subject or a locker's entity id from ask_audit.
+#                 -e all_wrapped=true also revokes the listed wrapped responses, including those of other users.
 #                 -e why='…' gives a reason, which the status shows.
 #                 -e new_backup=false skips the backup.
 # Safety checks   You cannot block yourself. The value of person must identify exactly one subject.
 # Host down       Reports in its result what is missing because of that host.
-# If interrupted  Run the playbook again.
+# If interrupted  Run the playbook again. That also removes its temporary AppRole and policy, whose names begin with change-person.
 ---
 - name: Block a user
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -2,15 +2,17 @@
 # Runbook: docs/runbooks/recover-quorum.md
 #
 # What it does    It stops the server on each surviving member, and makes a copy of its data. It then makes the survivors the only
-#                 members of the Raft cluster, closes their cluster port to the lost hosts, and submits your shares.
+#                 members of the Raft cluster, closes their cluster port to the lost hosts, and submits your shares. It never replaces an
+#                 earlier copy of the data.
 # Requirements    Move the lost hosts to the group spare. You need your PGP key. With auto-unseal, the lost hosts must be wiped or
 #                 isolated.
 # Options         -e lost=<host>[,<host>] names the lost hosts (required).
 #                 -e fenced=<host>[,<host>] confirms that they are wiped or isolated (required with auto-unseal).
+#                 You can leave out a wiped host that SSH can reach.
 #                 -e accept_data_loss=true continues although a verified backup has later data than the survivors.
 # Safety checks   The run fails if a lost host still has its data, if its server responds, or if the cluster has an active node. It also
 #                 fails if a verified backup has later data, or if --limit leaves out a member. It names the backup hosts that
-#                 it has not read.
+#                 it has not read. It only warns if it finds no backup or cannot read the Raft log, and ignores copies in S3 or SFTP.
 # Host down       Refuses to run if that host is in the group vault, and changes nothing.
 # If interrupted  Run the playbook again. If more shares are needed, the next operator runs egi.secrets.operate.unseal.
 ---

@@ -3,16 +3,17 @@
 #
 # What it does    It prints the plan, takes and tests a snapshot, and removes dead members. It then adds missing hosts one at a time,
 #                 and waits until each is a voter that has caught up. Finally, it removes running members, and stops and disables
-#                 their servers.
+#                 their servers. An active node steps down first. It adjusts the firewalls of the cluster port, and deletes the hold and
+#                 the booked downtimes of a removed site. If it cannot reach a removed host, the next run stops that server.
 # Requirements    You need the updated inventory, your PGP key (GNUPGHOME, agent or smart card), and an operator's login
 #                 (docs/playbooks.md).
 # Options         -e remove=<node>[,<node>] names the members to remove.
 #                 -e wipe=true also deletes the server's data, TLS files and unseal bundles on removed hosts.
-#                 -e wipe_backups=true deletes the backups on removed hosts.
+#                 -e wipe_backups=true deletes the backups and the backup key on removed hosts. The audit log is never deleted.
 #                 --check only prints the plan.
 # Safety checks   No member is removed if the cluster would lose its quorum. A running member is removed only if the remaining cluster
 #                 can tolerate another failure. While any member is unhealthy, the playbook only removes dead members. It never
-#                 removes a member that is in the group vault and has its data.
+#                 removes a member that is in the group vault and has its data. A dead member is removed even without a replacement.
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  The cluster keeps running. Run the playbook again with the same options. If more shares are needed, the run ends
 #                 without an error and says who must continue.

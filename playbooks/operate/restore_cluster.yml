@@ -5,14 +5,15 @@
 #                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
 #                 backup was taken. The other servers start when the first node is unsealed, so that nobody else can initialise them.
 #                 It revokes all tokens, because tokens that were revoked after the backup would be valid again.
-#                 Finally, it says which revocations you must repeat.
+#                 Finally, it says which revocations you must repeat. The nodes archive their previous unseal bundle.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=newest copies the newest verified backup of the hosts to this controller, and restores it.
 #                 -e backup=<file> selects a backup or a plain snapshot on this controller instead. One of the two is required.
 #                 -e accept_data_loss=true continues although a host has, or may have, a newer backup.
+#                 -e bundle_id=<id> selects the key set of a snapshot, or confirms that of a backup if a message asks for it.
 # Safety checks   The run fails if a host has Raft data or another server, if the backup is from a newer version than
 #                 vault_version, or if --limit leaves out a member. It also fails if a host has a newer verified backup, or answers
-#                 over SSH and may have a newer backup that cannot be read.
+#                 over SSH and may have a newer backup that cannot be read. A finished restore is not repeated, even with the same backup.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal. To return to the old data, follow "Abandon a restore" in the runbook.

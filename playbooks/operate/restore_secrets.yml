@@ -3,14 +3,16 @@
 #
 # What it does    It restores only the selected folder to a temporary server on a node, and submits your shares. When the threshold is
 #                 reached, it creates the secrets that are missing in the service. It changes no existing secret, and shows no value.
+#                 Its temporary login cannot read secrets. Hosts that only store backups receive no shares. If one secret fails, the
+#                 others are still restored.
 # Requirements    You need your PGP key, and an operator's login (docs/playbooks.md). Enough operators to reach the threshold must
 #                 run the playbook within one day.
 # Options         -e folder=users/<subject> or vos/<name> selects what to restore (required). You can also name a subfolder or a
 #                 single secret. For the secrets of a team, use -e folder=teams/<team>/….
-#                 -e before=2026-12-18T12:00 uses the newest backup from before that time, in UTC.
+#                 -e before=2026-12-18T12:00 uses the newest backup from before that time, in UTC. The default is the newest of all.
 #                 -e beside=true restores an overwritten secret as <name>.restored-<time>.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
-# If interrupted  Run the playbook again.
+# If interrupted  Run the playbook again with the same options. An unused temporary server stops after a day.
 ---
 - name: Restore the secrets of a user or VO
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

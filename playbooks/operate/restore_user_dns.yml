@@ -7,7 +7,7 @@
 # Options         -e dump=<name of a dump, or a file on the controller> selects the dump. Without it, the playbook lists the dumps.
 #                 -e accept_data_loss=true replaces a database that can be neither dumped nor copied.
 # Safety checks   The run fails if the dump is incomplete, or if the current database cannot be saved.
-# Host down       Refuses to run, and changes nothing.
+# Host down       Refuses to run if that host is in the group user_dns, and changes nothing.
 # If interrupted  Run the playbook again.
 ---
 - name: Restore the database of the Dynamic DNS for users

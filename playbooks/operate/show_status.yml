@@ -2,17 +2,19 @@
 # Runbook: docs/runbooks/show-status.md
 #
 # What it does    It reads the state of each node through its Unix socket, the reports of the failover checkers, the backups, and the
-#                 nodes' clocks. It changes nothing. An unreachable host is reported, and does not abort the run.
+#                 nodes' clocks. It also checks the systemd units and timers on all hosts. It changes nothing. An unreachable host is
+#                 reported, and does not abort the run.
 # Requirements    You need SSH access to the nodes, but no token and no PGP key. With an operator's login (docs/playbooks.md), the
 #                 playbook also compares the configuration with the inventory, as show_drift does, and says who is changing the
-#                 service.
+#                 service. With more than 500 entities, only show_drift finds policies that are attached to a single user. An expired
+#                 OIDC_ACCESS_TOKEN is a problem, and a failed login through oidc-agent is a warning.
 # Options         -e output=json writes the status to a file for scripts, and prints its path. The only other value is screen.
 #                 -e output_file=<path> selects that file. The default is status.json in the directory of the unseal bundle.
+#                 -e ansible_ssh_timeout=20 is for a slow network. The default is 3 s, and 15 s more if the host's API responds.
 # Host down       Reports in its result what is missing because of that host.
 # Exit code       The exit code is 0 if no action is needed, and 2 otherwise.
-#
-# Add tasks sparingly, because even a skipped task takes time. bench/status.py measures the run time.
 ---
+# Add tasks sparingly, because even a skipped task takes time. bench/status.py measures the run time.
 - name: Read all hosts at the same time
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear

@@ -5,6 +5,7 @@
 #                 invalid.
 # Requirements    You need an operator's login (docs/playbooks.md). You need SSH and sudo only on the Dynamic DNS host.
 # Options         -e person=<subject at Check-in> selects the user (required).
+#                 --check only reports whether the user is blocked.
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
