@@ -107,7 +107,7 @@
   new: "if host.lost and host.empty:"
   test: tests/unit/plugin_utils/cluster/test_membership.py::test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter
 - fault: A member that the inventory names and that has its data is removed.
-  promise: docs/runbooks/replace-site.md, what can go wrong
+  promise: docs/runbooks/replace-site.md
   file: plugins/plugin_utils/cluster/membership.py
   old: if name in self.peers and (name not in self.hosts or self.hosts[name].empty or self.hosts[name].lost)
   new: if name in self.peers
@@ -161,7 +161,7 @@
   new: if target
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 - fault: A folder with a wildcard gives the login permissions on other users' secrets.
-  promise: docs/runbooks/restore-secrets.md, the login is for this folder
+  promise: docs/playbook-reference.md#operaterestore_secrets, the temporary login
   file: plugins/plugin_utils/recovery/lost_secrets.py
   old: not _SAFE_SEGMENT_RE.fullmatch(parts[1])
   new: not parts[1]

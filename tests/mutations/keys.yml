@@ -81,7 +81,7 @@
   new: if unread and copies
   test: tests/unit/plugin_utils/keys/test_initialise.py::test_initialisation_is_refused_while_an_unreadable_host_may_have_a_bundle
 - fault: Shares of another cluster's bundle are sent.
-  promise: docs/runbooks/unseal.md, what can go wrong
+  promise: docs/runbooks/unseal.md, troubleshooting
   file: plugins/plugin_utils/keys/initialise.py
   old: "if current.fitting(state.name, reported) if state.sealed else reported in current.known_numbers():"
   new: "if True:"
