@@ -3,6 +3,8 @@
 #
 # You do not need this playbook if the names are registered at EGI's Dynamic DNS.
 #
+# The playbook refuses a certificate that clients cannot verify with endpoint_failover_dyndns_ca_file.
+#
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy the DynDNS server

@@ -3,8 +3,8 @@
 #
 # What it does    It decrypts the token in memory, revokes it, and verifies that the server rejects it. It cancels any attempt in
 #                 progress, whoever started it. It then removes the records on the nodes and the token file on the controller.
-# Requirements    You need SSH access to the nodes. To revoke a token, run the playbook on the controller that has the token, with the
-#                 PGP key of the operator who received it. Cancelling an attempt needs no key.
+# Requirements    You need SSH access to the nodes. To revoke a token, run the playbook on the controller that has the token, with the PGP
+#                 key of the operator who received it. Cancelling an attempt needs no key, unless your controller has a root-token.asc.
 # Safety checks   The record of a token is not removed while the token is still valid.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.

@@ -1,15 +1,21 @@
 # Drains a site before maintenance.
 # Runbook: docs/runbooks/drain-site.md
 #
-# What it does    It holds the site, so that no generic name is moved there, and waits until the names have moved away and their TTL
-#                 has passed. If the site's node is active, the node steps down. The playbook then reports that you can stop the site.
-# Requirements    You need an operator's login (docs/playbooks.md), and a DynDNS service.
+# What it does    It holds the site, so that no generic name is moved there, and waits until the names have moved away and their TTL has
+#                 passed. If the site's node is active, the node steps down, after any snapshot download. The playbook then reports that you
+#                 can stop the site.
+# Requirements    You need an operator's login (docs/playbooks.md), and a DynDNS service. Your controller must reach port 8200 of the nodes,
+#                 and port 53 of the DNS servers. Without SSH and sudo, the run takes up to 30 seconds longer.
 # Options         -e site=<site> selects the site (required).
 #                 -e for=2h (or 30m, 1d …) limits the hold. Otherwise the site is held until you release it.
 #                 -e why='…' gives a reason for other operators.
+#                 -e by=<name> gives your name (default: your user name).
 #                 -e start=<time> only books a downtime, for which the checkers drain the site.
-# Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if
-#                 another operator holds the site, or the hold would overlap a booked downtime of another site.
+#                 Give the time with Z or an offset such as +01:00, or add -e time_zone=Europe/Rome.
+#                 -e end=<time> ends a booking at that time. -e for counts elapsed hours instead, also across daylight saving time.
+# Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if another
+#                 operator holds the site, or the hold would overlap a booked downtime of another site. The site of the active node is
+#                 refused while a standby cannot take over. A DNS server that does not respond causes a warning, unless none responds.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. This never shortens the hold.
 ---

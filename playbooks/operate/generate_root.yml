@@ -1,10 +1,10 @@
 # Generates a root token from a threshold of unseal key shares, for an emergency in which nobody can log in.
 # Runbook: docs/runbooks/generate-root.md
 #
-# What it does    It starts an attempt through the Unix socket of the active node, or continues the attempt that a playbook started.
-#                 It submits the shares that you can decrypt, and says how many are missing and who holds them. After the last share,
-#                 it creates an expiring root token, encrypts it to its operator, and revokes the non-expiring one. When you no longer
-#                 need the token, run egi.secrets.operate.discard_root.
+# What it does    It starts an attempt through the Unix socket of the active node, or continues the attempt that a playbook started. It
+#                 submits the shares that you can decrypt, and says how many are missing and who holds them. After the last share, it
+#                 creates an expiring root token, encrypts it to its operator, and revokes the non-expiring one. When you no longer need the
+#                 token, run egi.secrets.operate.discard_root. The nodes record the attempt in root-attempt.json, which contains no secret.
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH access to the nodes. The operator who receives the
 #                 token must run the playbook last.
 # Options         -e operator=<name> says who receives the token (required). All operators must give the same name.

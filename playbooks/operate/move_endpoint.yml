@@ -6,7 +6,7 @@
 # Requirements    You need SSH access to the nodes, and a DynDNS service. You need no token and no PGP key.
 # Options         -e to=<site> selects the target site (required).
 #                 -e name=<name> moves only this name.
-# Safety checks   The run fails if the site is not a candidate, does not serve requests, or is held.
+# Safety checks   The run fails if the site is not a candidate, does not serve requests, or is held. A move is cancelled after 45 seconds.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---

@@ -12,8 +12,10 @@
 #                 (docs/playbooks.md). Enough operators to reach the threshold must run the playbook, first with old shares and
 #                 then with new ones.
 # Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
-#                 -e vault_cluster_rekey_backup=false does not require the first backup.
+#                 -e vault_cluster_rekey_backup=false does not require the first backup. Use it only if the rekey cannot wait.
 #                 -e allow_retired_key=<fingerprint>[,<fingerprint>] gives shares to a key that an earlier rekey has retired.
+#                 Each operator adds it. Use it only if the owner returns, and the key was not stolen.
+#                 -e '{"vault_cluster_gnupg_homes": ["", "/media/infn/gnupg"]}' uses several keyrings.
 # Safety checks   The run fails if a PGP key is retired, cannot encrypt or expires soon, a host is unreachable by SSH, or the first backup
 #                 fails. It also fails while a node may still need the shares from before the previous rekey. If no suitable node
 #                 becomes active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled

@@ -1,7 +1,8 @@
 # Removes an optional part from hosts.
 # Runbook: docs/runbooks/change-setting.md#remove-a-part
 #
-# What it does    It stops the services of the part, and deletes its programs and credentials. Data and keys are kept.
+# What it does    It stops the services of the part, and deletes its programs and credentials. Data and keys are kept. Debian packages stay
+#                 installed, but the node exporter, mtail, Prometheus and nginx are disabled with their part.
 # Requirements    You need SSH and sudo on the hosts.
 # Options         -e part=<heartbeat, monitoring, monitoring_server, team_host or user_dns> selects the part (required).
 #                 -e host=<host or group> selects the hosts (required).

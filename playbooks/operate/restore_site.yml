@@ -1,11 +1,12 @@
 # Releases a drained site after maintenance.
 # Runbook: docs/runbooks/drain-site.md#release-a-site
 #
-# What it does    It waits until the other sites report that the site serves requests, checks that its node has caught up, and removes
-#                 the hold. It does not move any generic name back.
-# Requirements    You need an operator's login (docs/playbooks.md).
+# What it does    It waits up to 90 seconds until the other sites report that the site serves requests, checks that its node has caught up,
+#                 and removes the hold, whoever placed it. It also ends a booked downtime that has started. It does not move any generic
+#                 name back.
+# Requirements    You need an operator's login (docs/playbooks.md). SSH is optional.
 # Options         -e site=<site> selects the site (required).
-# Safety checks   The run fails if the site does not serve requests or lags behind. A site that is no longer in the inventory is
+# Safety checks   The run fails if the site does not serve requests, lags behind or is damaged. A site that is no longer in the inventory is
 #                 released without these checks.
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.

@@ -4,8 +4,8 @@
 # What it does    Each run performs one step, and says which steps remain. A step either updates the CA files of the nodes, the
 #                 checkers and users' VMs, or installs new certificates and reloads one node at a time. The playbook then checks every
 #                 listener with each of its names.
-# Requirements    The new files must be in the inventory. To install certificates, you need an operator's login
-#                 (docs/playbooks.md).
+# Requirements    The new files must be in the inventory. To install certificates, you need an operator's login (docs/playbooks.md). You
+#                 need SSH and sudo on the nodes and the group clients. The reachable members must be healthy.
 # Options         -e tls_rotation_older=true allows a certificate that is older than the one that the node serves.
 # Safety checks   The playbook rejects invalid files and older certificates. It does not remove a CA that a listener still needs. It
 #                 installs a certificate only after the nodes, the checkers, users' VMs and this controller all trust its CA.

@@ -1,8 +1,8 @@
 # Installs Debian's updates on the nodes, and reboots them one at a time.
 # Runbook: docs/runbooks/upgrade-cluster.md#update-the-hosts
 #
-# What it does    It drains, updates, reboots and unseals each host that has pending updates or needs a reboot, beginning with the
-#                 standbys. Like upgrade_cluster, it also applies a new vault_version or server configuration from the inventory.
+# What it does    It drains, updates (apt full-upgrade), reboots and unseals each host that has pending updates or needs a reboot, beginning
+#                 with the standbys. Like upgrade_cluster, it also applies a new vault_version or server configuration from the inventory.
 # Requirements    All members must be reachable. You need your PGP key, and an operator's login (docs/playbooks.md).
 # Safety checks   No host is rebooted while the cluster cannot tolerate the loss of a node, or while another operator has drained a
 #                 site.

@@ -1,19 +1,21 @@
 # Restarts the servers one at a time, until all run the version and configuration in the inventory. The hosts are not rebooted.
 # Runbook: docs/runbooks/upgrade-cluster.md
 #
-# What it does    It tests the new release on a temporary server on this controller, installs it next to the old one, takes a
-#                 snapshot, and tests that too. Then, for each node and beginning with the standbys, it moves the generic names and the
-#                 leadership away, restarts the server (which seals it), submits your shares, and waits until the node is a healthy
-#                 voter that has caught up.
-# Requirements    Set vault_version and any other changes in the inventory. All members must be reachable. You need your PGP key
-#                 (GNUPGHOME, agent or smart card), and an operator's login (docs/playbooks.md).
+# What it does    It tests the new release on a temporary server on this controller, installs it next to the old one, takes a snapshot, and
+#                 tests that too. Then, for each node and beginning with the standbys, it moves the generic names and the leadership away,
+#                 restarts the server (which seals it), submits your shares, and waits until the node is a healthy voter that has caught up.
+#                 Each node keeps the previous release. The last run gives the new version to the monitoring host, or asks you to run
+#                 egi.secrets.deploy.monitoring.
+# Requirements    Set vault_version and any other changes in the inventory. All members must be reachable. You need your PGP key (GNUPGHOME,
+#                 agent or smart card), and an operator's login (docs/playbooks.md). Your controller needs Linux, the nodes' CPU
+#                 architecture, and access to port 53 of the DNS servers.
 # Safety checks   The playbook rejects a faulty release, a downgrade (except from a faulty release), a different major version, and a
 #                 member without Raft data. No server is restarted while the cluster cannot tolerate the loss of a node, or while
 #                 another operator has drained a site.
 # Rollback        If a server does not start, it is rolled back to its previous release and configuration. No other node is restarted.
 # Host down       Refuses to run, and changes nothing.
-# If interrupted  The cluster keeps running. Run the playbook again. It finishes the current node, and then continues. If more shares
-#                 are needed, the run ends without an error and says who must continue.
+# If interrupted  The cluster keeps running. Any operator can run the playbook again. It finishes the current node, and then continues. If
+#                 more shares are needed, the run ends without an error and says who must continue.
 ---
 - name: Restart the servers that have a pending upgrade or configuration change
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

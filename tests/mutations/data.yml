@@ -61,13 +61,13 @@
   new: "if not new:"
   test: tests/unit/plugin_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 - fault: An incomplete snapshot is accepted.
-  promise: docs/runbooks/upgrade-cluster.md, what it does
+  promise: docs/runbooks/upgrade-cluster.md, and the header of playbooks/operate/upgrade_cluster.yml
   file: plugins/module_utils/snapshots/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
   test: tests/unit/plugin_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
 - fault: A snapshot of another cluster passes the test.
-  promise: docs/runbooks/upgrade-cluster.md, what it does
+  promise: docs/runbooks/upgrade-cluster.md, and the header of playbooks/operate/upgrade_cluster.yml
   file: plugins/plugin_utils/recovery/snapshot.py
   old: "if restored != cluster_id:"
   new: "if not restored:"

@@ -13,7 +13,7 @@
   new: '""'
   test: tests/integration/renewal/test_renewal.py::test_a_stolen_key_is_revoked_and_its_account_deactivated_before_deletion
 - fault: A private key in a certificate file is accepted.
-  promise: docs/runbooks/rotate-tls.md, what it refuses
+  promise: docs/runbooks/rotate-tls.md, limits
   file: plugins/module_utils/node/pem.py
   old: if any(label.endswith(_KEY_LABEL_SUFFIX)
   new: if any(label == _KEY_LABEL_SUFFIX * 2

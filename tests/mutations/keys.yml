@@ -139,19 +139,19 @@
   new: str(created["client_token"])
   test: tests/integration/keys/test_generate_root.py::test_the_token_is_stored_only_encrypted
 - fault: A root token that a killed run left stays valid.
-  promise: docs/runbooks/generate-root.md, when it stops halfway
+  promise: docs/runbooks/generate-root.md, troubleshooting
   file: plugins/plugin_utils/keys/root_grant.py
   old: token.get("path") == "auth/token/root" and
   new: token.get("path") == "auth/token/create" and
   test: tests/unit/plugin_utils/keys/test_generate_root.py::test_root_tokens_of_killed_runs_are_recognised
 - fault: A root token of a cancelled attempt is never revoked.
-  promise: docs/runbooks/generate-root.md, when it stops halfway
+  promise: docs/runbooks/generate-root.md, troubleshooting
   file: plugins/plugin_utils/keys/root_grant.py
   old: if not (unfinished or record.unswept)
   new: if not record.unswept
   test: tests/unit/plugin_utils/keys/test_generate_root.py::test_a_cancelled_attempt_stays_recorded_for_the_next_run
 - fault: Ansible writes unseal shares to a file on the node.
-  promise: docs/runbooks/generate-root.md, what can go wrong
+  promise: docs/runbooks/generate-root.md, troubleshooting
   file: plugins/plugin_utils/adapters/operation.py
   old: if secret and (problem
   new: if not options and (problem
@@ -163,7 +163,7 @@
   new: same = (recorded.nonce, self.threshold
   test: tests/unit/plugin_utils/keys/test_rekey.py::test_the_next_rekey_step_depends_on_bundle_attempt_and_inventory
 - fault: The new shares replace the old ones without a verification.
-  promise: docs/key-ceremony.md, when a share-holder leaves
+  promise: docs/key-ceremony.md, lost or stolen keys
   file: plugins/plugin_utils/keys/rekey_server.py
   old: '"require_verification": True'
   new: '"require_verification": False'
@@ -175,7 +175,7 @@
   new: "early = available"
   test: tests/unit/plugin_utils/keys/test_rekey.py::test_another_controller_continues_after_an_interruption_at_any_request
 - fault: New shares with the old threshold are reported as valid without a test.
-  promise: docs/runbooks/rekey.md, when it stops halfway
+  promise: docs/runbooks/rekey.md, troubleshooting
   file: plugins/plugin_utils/keys/rekey_plan.py
   old: if numbers == pending.keys.numbers != bundle.keys.numbers
   new: if numbers == pending.keys.numbers
@@ -187,7 +187,7 @@
   new: self.result.retired = None
   test: tests/unit/plugin_utils/keys/test_rekey.py::test_retired_keys_reach_every_node_after_any_interruption
 - fault: The new shares of a cancelled rekey are lost although they could be valid.
-  promise: docs/runbooks/rekey.md, when it stops halfway
+  promise: docs/runbooks/rekey.md, troubleshooting
   file: plugins/plugin_utils/keys/bundle.py
   old: if keys.key_id not in kept_ids
   new: if not kept_ids

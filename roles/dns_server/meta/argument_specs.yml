@@ -78,7 +78,7 @@ argument_specs:
         default: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
         description: >-
           Addresses and networks that are exempt from the rate and connection limits. List the failover checkers and the DynDNS server.
-          Any other address is limited to 50 simultaneous TCP connections.
+          Any other address is limited to 50 simultaneous TCP connections. Every client has 2.5 s to send a query.
       dns_server_begin_afresh:
         type: bool
         default: false

@@ -33,8 +33,9 @@ argument_specs:
         elements: str
         default: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
         description: >-
-          Addresses and networks that are exempt from the rate and connection limits. List the failover checkers. Any other address is
-          limited to 50 simultaneous connections and one request per second.
+          Addresses and networks that are exempt from the rate and connection limits. List the failover checkers. Any other address
+          (for IPv6, each /64) is limited to 50 simultaneous connections, and to one request per second after a burst of 50.
+          Further requests get HTTP 429. Every client has 5 s to send a request.
       dyndns_server_domains:
         type: list
         elements: dict

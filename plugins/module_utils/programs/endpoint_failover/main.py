@@ -56,7 +56,11 @@ def _parser() -> argparse.ArgumentParser:
     check.add_argument("--once", action="store_true", help="check once, and then exit")
     check.set_defaults(command=_check)
 
-    status = commands.add_parser("status", help="show the state of the sites, where the generic names point, and alarms")
+    status = commands.add_parser(
+        "status",
+        help="show the state of the sites, where the generic names point, and alarms",
+        description="Shows the last check, and fails if there was none for 90 s. Run it as root or as endpoint-failover.",
+    )
     form = status.add_mutually_exclusive_group()
     form.add_argument("--json", action="store_true", help="print JSON, for scripts")
     form.add_argument("--nagios", action="store_true", help="print one line and set the exit code, as a Nagios plugin")
