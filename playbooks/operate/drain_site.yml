@@ -12,7 +12,7 @@
 #                 -e by=<name> gives your name (default: your user name).
 #                 -e start=<time> only books a downtime, for which the checkers drain the site.
 #                 Give the time with Z or an offset such as +01:00, or add -e time_zone=Europe/Rome.
-#                 -e end=<time> ends a booking at that time. -e for counts elapsed hours instead, also across daylight saving time.
+#                 -e end=<time> ends a booking at that time. A duration counts elapsed hours, also if the clocks change.
 # Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if another
 #                 operator holds the site, or the hold would overlap a booked downtime of another site. The site of the active node is
 #                 refused while a standby cannot take over. A DNS server that does not respond causes a warning, unless none responds.
