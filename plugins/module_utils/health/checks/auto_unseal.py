@@ -45,7 +45,8 @@ PROBLEM = Check("AutoUnsealProblem", WARNING, HOST, pages.AUTO_UNSEAL, "The node
     delay="30m", labels=("what",))
 RESTARTS = Check("RepeatedRestarts", WARNING, HOST, pages.AUTO_UNSEAL,
     f"The node has unsealed itself at least {_TOO_MANY_UNSEALS} times in an hour. Find out why it restarts.",
-    "Look for crashes and a lack of memory in `journalctl -u openbao -t bao -t systemd` and in the kernel log.",
+    "Look for crashes and a lack of memory in `journalctl -u openbao -t bao -t systemd` and in the kernel log, and for "
+    "reboots in `journalctl --list-boots`. To keep the node sealed after its next restart, run `auto-unseal hold`.",
     promql=f"max_over_time(({FOUND})[10m:15s])")  # the metric has gaps while a host reboots
 # fmt: on
 

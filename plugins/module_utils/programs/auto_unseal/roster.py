@@ -2,6 +2,9 @@
 
 Only the active node can list the members without a token, from its metrics. It writes the list to a file, which gate.py uses
 to tell each other node whether it is still a member.
+
+So a removed node that was down still unseals itself if no node is active, or within 10 s after a restart of tang on the
+active node. And a new member that restarts before it is listed, while the quorum is lost, can treat itself as removed.
 """
 
 from __future__ import annotations
