@@ -41,7 +41,7 @@ argument_specs:
         type: bool
         description: >-
           Whether the node responds to HTTP-01 challenges on port 80. The default is true if any member uses the source C(acme), because
-          the generic names can point to any member.
+          the generic names can point to any member. If the role has to install nginx for this, it masks Debian's C(nginx.service).
       node_certificate_interval:
         type: int
         default: 3600

@@ -28,12 +28,23 @@ def arguments() -> argparse.Namespace:
     )
     parser.add_argument("--settings", type=Path, required=True, help=argparse.SUPPRESS)
     commands = parser.add_subparsers(dest="command", required=True)
-    renew = commands.add_parser("renew", help="renew and install the certificate if a renewal is due, as the timer does")
+    renew = commands.add_parser(
+        "renew",
+        help="renew and install the certificate if a renewal is due, as the timer does",
+        description="Order a certificate with a new P-256 key if a third of the lifetime is left, or if the names or the "
+        "CA have changed. Validate and install it. If the server does not serve it, roll back. After a certificate that "
+        "could not be installed, the next order waits for two days, because CAs limit orders.",
+        epilog=f"The exit code after a failure is {FAILED} if the node still has a usable certificate, and {NO_PAIR} if it "
+        "has none. Errors go to standard error.",
+    )
     renew.add_argument("--now", action="store_true", help="order a new key and certificate even if no renewal is due")
-    renew.add_argument("--json", action="store_true", help="print the changes, warnings and notes as JSON")
+    renew.add_argument("--json", action="store_true", help="print JSON with the lists changes, warnings and notes")
     commands.add_parser("account", help="print the URL of this node's ACME account, for CAA records")
     revoke_parser = commands.add_parser(
-        "revoke", help="after a theft: revoke this node's certificate, and deactivate its account"
+        "revoke",
+        help="after a theft: revoke this node's certificate, and deactivate its account",
+        description="Report the key to the CA as compromised, and deactivate the account. If the CA does not revoke the "
+        "certificate, nothing is deleted.",
     )
     revoke_parser.add_argument(
         "--certificate", type=Path, metavar="FILE", help="only revoke this earlier certificate of the node"
