@@ -1,7 +1,8 @@
 # Installs the Dynamic DNS for users, if the group `user_dns` has a host.
 # Guide: docs/runbooks/user-dns.md
 #
-# With an operator's login (docs/playbooks.md), the playbook also copies the list of blocked users from the cluster to that host.
+# With an operator's login (docs/playbooks.md), the playbook also copies the list of blocked users from the cluster to that host, into
+# /var/lib/dyndns/blocked/. If the host has never received the list, the run fails without a login, unless the cluster is down.
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---

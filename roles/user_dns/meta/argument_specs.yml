@@ -33,7 +33,9 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: DNS zones in which users can register host names.
+        description: >-
+          DNS zones in which users can register host names. If you remove a zone, its hosts and records are kept, but users do not see
+          them.
         options:
           name: {type: str, required: true, description: Name of the zone.}
           primary: {type: str, required: true, description: "IP address of the primary DNS server, which receives the updates."}
@@ -55,7 +57,9 @@ argument_specs:
           expire_days:
             type: int
             default: 0
-            description: Number of days without an update after which a host is deleted. If 0, hosts never expire.
+            description: >-
+              Number of days without an update after which a host is deleted. If 0, hosts never expire. A new value applies at once to
+              existing hosts. A wrong clock causes no deletions.
       user_dns_update_keys:
         type: dict
         required: true
@@ -75,7 +79,8 @@ argument_specs:
         default: []
         description: >-
           Host names, without a domain, that nobody can register. They are added to the built-in list in the role's
-          C(files/user_dns/rules.py). If you have your own records in the zones, list their names here.
+          C(files/user_dns/rules.py). If you have your own records in the zones, list their names here, or
+          C(user-dns repair --remove-unknown) deletes them.
       user_dns_blocked_hosts:
         type: list
         elements: str
@@ -133,7 +138,9 @@ argument_specs:
       user_dns_acme_eab_kid:
         type: str
         default: ""
-        description: Key ID for external account binding (EAB), if the CA requires it.
+        description: >-
+          Key ID for external account binding (EAB), if the CA requires it. Each new server creates an ACME account, so if a binding
+          works only once, get another before you replace the server.
       user_dns_acme_eab_key:
         type: str
         default: ""

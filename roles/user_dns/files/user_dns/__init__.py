@@ -1,1 +1,4 @@
-"""Dynamic DNS for users: a Django app that extends nsupdate.info. docs/runbooks/user-dns.md describes its modules."""
+"""Dynamic DNS for users: a Django app that extends nsupdate.info. See docs/runbooks/user-dns.md.
+
+The app sends the DNS updates itself, because nsupdate.info locks a domain after a single failed update.
+"""
