@@ -1,16 +1,20 @@
 # Performs the cutover: migrates a running Vault to the new hosts, with its secrets, tokens and lockers.
 # Guide: docs/migration.md
 #
-# What it does    It closes the old service to users, restores a final snapshot on the new hosts, replaces the unseal keys, and
-#                 verifies that all secrets were copied. It then opens the new service, and points the generic names at it.
+# What it does    It closes the old service to users with nftables, which it installs if necessary. It restores a final snapshot on the
+#                 new hosts, without the old audit devices, rate limits and plugin catalog. It revokes the old root tokens, but not their
+#                 children, replaces the unseal keys, and rotates the encryption key. It verifies the secrets as the rehearsal does, but
+#                 reads only 20 of each mount, and checks that the old service has not changed. It then opens the new service, and points
+#                 the generic names at it.
 # Requirements    You need everything that egi.secrets.migrate.rehearse needs, and SSH access with sudo to the old hosts. Set
 #                 migration_until, and put a new host secret for each generic name into endpoint_secrets.
 # Options         -e accept_data_loss=true continues without a passed rehearsal, or with a secrets engine that the new servers lack.
 # Safety checks   The run fails if the last rehearsal has not passed, if an old host cannot be closed to users, or if a script on an old
-#                 host has a valid host secret.
+#                 host has a valid host secret. It searches only files of up to 1 MiB in migration_old_script_paths.
 # Rollback        If the run fails before the new service is open, it opens the old service again.
 # Host down       Refuses to run, and changes nothing.
-# If interrupted  Users may be locked out. Run the playbook again, or run egi.secrets.migrate.roll_back.
+# If interrupted  Users may be locked out. Run the playbook again, or run egi.secrets.migrate.roll_back. The old keys need not be entered
+#                 again, and submit_shares keeps waiting.
 ---
 - name: Check the new hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

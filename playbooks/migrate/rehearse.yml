@@ -2,8 +2,11 @@
 # Guide: docs/migration.md
 #
 # What it does    It restores a snapshot, replaces the unseal keys, and verifies that all secrets were copied. On this copy, it applies
-#                 the inventory's configuration and closes the old access. It then deletes the copy, and erases the old unseal keys
-#                 from memory. The copy is closed to users, and cannot connect to other systems.
+#                 the inventory's configuration and closes the old access. It then deletes the copy, and erases the old unseal keys from
+#                 memory. The copy is closed to users, and cannot connect to other systems. It compares the ciphertext of KV mounts and
+#                 lockers with the snapshot, and reads all secrets of KV version 1. It uses the copy's root token, so it does not test
+#                 Check-in or an operator's login. It installs no backups, failover or monitoring. Without vault_config_issuer, it neither
+#                 applies the configuration nor closes the old access.
 # Requirements    Run egi.secrets.migrate.prepare, and have the key holders enter the old unseal keys. You need your PGP key, and a
 #                 token of the old service in OLD_VAULT_TOKEN. The other operators must run egi.secrets.migrate.submit_shares.
 # Safety checks   The run fails if the new hosts already serve users.

@@ -1,8 +1,9 @@
 # Rolls a migration back, so that users connect to the old service again.
 # Guide: docs/migration.md
 #
-# What it does    It closes the new service, opens the old one, and points the generic names back at it. It then stops the new
-#                 servers, and moves their data and unseal bundle aside.
+# What it does    It closes the new service, opens the old one, and points the generic names back at it. It then stops the new servers,
+#                 and moves their data and unseal bundle aside. If the data directory is a mount point, the filesystem above it needs
+#                 space for a copy.
 # Requirements    The old servers must still be running. Use the controller that ran the cutover. You need your PGP key or, if
 #                 egi.secrets.site has run since the cutover, an operator's login (docs/playbooks.md).
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.

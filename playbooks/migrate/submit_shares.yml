@@ -1,7 +1,7 @@
 # Submits your new unseal key shares while another operator runs the rehearsal or the cutover of a migration.
 # Guide: docs/migration.md
 #
-# What it does    It waits until the new shares exist, and submits yours to the nodes that join the cluster. It ends when the other
+# What it does    It waits up to an hour for the new shares, and submits yours to the nodes that join the cluster. It ends when the other
 #                 operator's run has succeeded.
 # Requirements    Start this playbook before the other operator's run. You need your PGP key, and SSH access to the first new node.
 #                 The address of your controller must be in migration_operator_addresses.

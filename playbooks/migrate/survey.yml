@@ -2,10 +2,11 @@
 # Guide: docs/migration.md
 #
 # What it does    It reads the configuration of the old service, and counts its secrets and tokens. It changes nothing, and reads no
-#                 secret.
+#                 secret. It compares the paths and capabilities of each old policy and role with those after close_old_access, but not
+#                 parameter constraints or deny rules. It lists what the token may not read under "Not checked".
 # Requirements    Put the old hosts into the group old_vault. You need a token of the old service in OLD_VAULT_TOKEN.
 # Options         -e from_snapshot=true surveys a snapshot instead. First run egi.secrets.migrate.prepare -e snapshot=<file>, and have
-#                 the key holders enter the old unseal keys.
+#                 the key holders enter the old unseal keys. Add --ask-become-pass.
 # Host down       Not affected, unless it reads a snapshot on the first new node.
 # Exit code       The exit code is 2 if something blocks the migration.
 ---

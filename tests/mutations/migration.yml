@@ -1,7 +1,7 @@
 # The migration from a running Vault.
 
 - fault: The old keys and an old disk decrypt what is written after the move.
-  promise: docs/migration.md, What it does
+  promise: playbooks/migrate/move.yml, What it does
   file: plugins/module_utils/programs/migration/convert.py
   old: |2
         session.request("POST", new["api"]["rotate"])

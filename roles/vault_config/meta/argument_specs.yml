@@ -204,7 +204,8 @@ argument_specs:
         default: false
         description: >-
           Whether users also get the folder C(secrets/<subject>/) and the role C(demo), which fedcloudclient 1.3.1 and earlier use. This
-          is meant for a service that was migrated from an old Vault. See docs/migration.md.
+          is meant for a service that was migrated from an old Vault. The role has the permissions of C(personal). C(remove_user) and
+          C(restore_secrets) handle such a folder if the subject contains an C(@). See docs/migration.md.
       vault_config_services:
         type: list
         elements: dict

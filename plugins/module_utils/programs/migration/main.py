@@ -30,7 +30,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="secrets-migration", description=__doc__)
     parser.add_argument("--socket", type=Path, default=holder.SOCKET, help=argparse.SUPPRESS)
     commands = parser.add_subparsers(dest="command", required=True)
-    commands.add_parser("key", help="prompt for one unseal key share of the old service, and submit it")
+    commands.add_parser(
+        "key",
+        help="prompt for one unseal key share of the old service, and submit it",
+        description="Submit one unseal key share of the old service. If one is wrong, all holders must enter theirs again. "
+        "The shares stay in memory until the rehearsal or the cutover has succeeded, but for one day at most.",
+    )
     hold = commands.add_parser("hold", help="for playbooks: keep the submitted shares in memory")
     hold.add_argument("binary", type=Path)
     hold.add_argument("snapshot", type=Path)
