@@ -1,6 +1,8 @@
 """Measure the throughput and latency of a running lab with wrk, and compare them with plain OpenBao on the same hosts.
 
 The measurements alternate, and each figure is a median with its range. Rows without "standby" measure the active node.
+Each user has a token and ten secrets of 200 bytes. There are six rounds of 5 s, and their variation hides the cost of more
+users or of our policies. The bare cluster has one simple policy, and no reads on standbys.
 The benchmark lifts the rate limits while it runs. It leaves its test users and their secrets in the lab.
 """
 

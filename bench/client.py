@@ -2,6 +2,10 @@
 
 Each client has its own virtual environment, and loads the system's CAs. The slow link is a proxy on loopback that delays
 TCP, so no lab is needed. This takes about five minutes, and writes bench/results/client.json.
+
+Each command logs in with an access token. The link has no packet loss. It ends at one server, so a standby would add a hop.
+There are 300 secrets in 30 folders. The client's limit of 150 requests a second allows no less than 0.16 round trips for
+each secret in an export, and 0.44 in an import.
 """
 
 import argparse

@@ -1,6 +1,6 @@
 """Measure the operations whose work grows with the number of users, on three server processes with two audit files.
 
-Each user has an entity, a token and ten secrets. Prints a Markdown table, and writes bench/results/scale.json.
+Each user has an entity, a token and ten secrets of 300 bytes. Prints a Markdown table, and writes bench/results/scale.json.
 CPU is the sum of all servers, and memory is the peak resident size of the server that used the most CPU.
 """
 

@@ -2,6 +2,7 @@
 
 Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. Each time is also given as a ratio to
 Ansible's own `ping` of the same hosts over new connections, in the same run. Writes bench/results/status.json.
+With a login, show_status also compares the configuration. The hosts share the cores with Ansible.
 """
 
 import argparse

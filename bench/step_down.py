@@ -3,6 +3,7 @@
 Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write ten times a
 second through each node (testkit.lab.load). The pause of a step-down is the longest time without an acknowledged write, at
 the node where that time is longest. Checks the history, and writes bench/results/step_down.json.
+The published figure is from nodes with checkers, but no backups or monitoring. The most distant site did not become active.
 
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """

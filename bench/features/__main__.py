@@ -2,6 +2,11 @@
 
 Needs a new lab (`LAB_DELAY=1 make lab-full`), which it changes: run `make lab-down` afterwards. LAB_NAME and LAB_SUBNET
 select another one. Prints a Markdown table, and writes bench/results/features.json.
+
+The large input has 700 users with a token and ten secrets each, 70 VOs, and 7,000 hosts in the users' DNS. The timed user
+has a folder of 450 secrets, a secret of 80 kB, 20 hosts, and undo. A team has a `pass` store of 60 entries, and a file of
+130 MB. Playbooks and the commands of teams run once, with the keys of two operators. Other commands are medians of three
+runs, and requests of five. bench/restore.py times the replacement of lost hosts.
 """
 
 import argparse
