@@ -5,10 +5,10 @@
 #                 inventory does not declare. It deletes no secrets from the mounts. With --check, it only lists what it would remove.
 #                 If a step fails, it completes the other steps, and then fails with a list of what remains. It keeps the old roles and
 #                 policies that users need until the declared ones have replaced them.
-# Tokens          - A token from before the cutover, or from an old role, or with an old policy, is revoked with its children.
-#                 - A declared client's token from after the cutover only loses its old policies, if its user has a locker.
-#                 - A token with a policy <name>.new loses that policy, so its user must log in again.
-#                 - A batch token without a parent cannot be revoked. It keeps its declared policies until it expires.
+# Tokens          A token from before the cutover, or from an old role, or with an old policy, is revoked with its children.
+#                 A declared client's token from after the cutover only loses its old policies, if its user has a locker.
+#                 A token with a policy <name>.new loses that policy, so its user must log in again.
+#                 A batch token without a parent cannot be revoked. It keeps its declared policies until it expires.
 # Requirements    Run egi.secrets.site first. You need an operator's login (docs/playbooks.md).
 # Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
 #                 older layout. It also fails if a node's record of logins cannot be read. To accept that, add -e shut_out=true.
