@@ -92,7 +92,7 @@ ENTRY_OPTIONS = {
 class QuietModule(AnsibleModule):
     """Does not write file contents to the host's journal.
 
-    Ansible logs each call of a module with its options, and masks only those with no_log.
+    Ansible logs each call of a module with its options, and masks only those with no_log, unless they contain a line break.
     """
 
     def _log_invocation(self) -> None:
