@@ -5,7 +5,8 @@
 #                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
 #                 backup was taken. The other servers start when the first node is unsealed, so that nobody else can initialise them.
 #                 It revokes all tokens, because tokens that were revoked after the backup would be valid again.
-#                 Finally, it says which revocations you must repeat. The nodes archive their previous unseal bundle.
+#                 Finally, it says which revocations you must repeat. The nodes archive their previous unseal bundle as
+#                 unseal-bundle.json.<number>.<time>~. Data that an interrupted run has left goes to /var/lib/openbao.old.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=newest copies the newest verified backup of the hosts to this controller, and restores it.
 #                 -e backup=<file> selects a backup or a plain snapshot on this controller instead. One of the two is required.
