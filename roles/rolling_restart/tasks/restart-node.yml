@@ -1,5 +1,5 @@
 ---
-# The steps for one node, rolling_restart_node, as docs/runbooks/upgrade-cluster.md numbers them.
+# The steps for one node, rolling_restart_node.
 - name: 1. and 2. Check that the cluster stays available without the node, and drain its site
   ansible.builtin.import_tasks: drain-node.yml
 

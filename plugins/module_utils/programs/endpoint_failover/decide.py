@@ -208,6 +208,8 @@ def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary
 def watch(old: WatchedKey[T] | None, value: T | None, version: int, now: float) -> WatchedKey[T]:
     """Return an updated `WatchedKey` after a KV entry was read, tracking when its version last changed.
 
+    Reports and leases expire by this time, not by a timestamp in them, so the clocks of the nodes may differ.
+
     Args:
         old: the result of the previous reading; None: this is the first.
         value: its content.
