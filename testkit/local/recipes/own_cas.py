@@ -38,12 +38,7 @@ def operators_shell(node, home):
     """Return a function that runs commands in a shell that has `with_login`, and whose address is the node's."""
     service = node.service
     address = service.environment["VAULT_ADDR"]
-    function = (
-        Page("docs/runbooks/programs.md")
-        .section("Logins for jobs")
-        .section("Log in with bao")
-        .block(values={PRODUCTION: address})
-    )
+    function = Page("docs/engines.md").section("Revoke a certificate").block("with_login()", {PRODUCTION: address})
     shell = environment(home, **{"oidc-token": "printenv ACCESS"}) | {"no_proxy": "*"}
     shell |= dict.fromkeys(("VAULT_CACERT", "CURL_CA_BUNDLE"), str(service.server.cluster.ca_file))
 

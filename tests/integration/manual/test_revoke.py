@@ -50,6 +50,11 @@ def verdict(paste, commands):
     return "revoked" if verified.returncode and "certificate revoked" in verified.stderr else verified.stderr
 
 
+def test_the_login_function_is_that_of_the_other_runbooks():
+    """The page repeats it, so that a revocation needs no second page."""
+    assert PAGE.block("with_login()") == Page("docs/runbooks/programs.md").block("with_login()")
+
+
 def test_a_certificate_that_is_found_by_its_name_is_refused_at_once(node, paste):
     apply(node, [example(node, "pki")])
     leaked, other = (issue(node, name)["serial_number"] for name in ("app.example.org", "other.example.org"))
