@@ -24,7 +24,7 @@ _KEY_CREATION_TIMEOUT = 90.0  # seconds; RSA key generation takes an unpredictab
 
 
 class Options(ClusterOptions, LoginOptions, GnupgOptions):
-    teams: object  # The variable `team_secrets_teams`.
+    teams: object  # The variable `team_secrets_teams`. `declaration.read` validates it.
     bundle: str = ""  # An unseal bundle whose root token is used instead of the operator's login.
     # The result `waits` of `configure`. The teams' mounts and policies may then be missing, or be the old ones.
     only_revoke: bool = False

@@ -60,3 +60,12 @@ def test_a_host_outside_the_group_gets_a_warning():
 
 def test_team_watch_needs_an_audit_file():
     assert "Teams need a device with a file_path" in check("audit_file", vault_server_audit_files=[]).refused()
+
+
+def test_a_comparison_refuses_approvals_on_a_server_that_ignores_them():
+    members = [*TEAM["members"], {"name": "bea", "subject": "bea@egi.eu"}]
+    team = TEAM | {"members": members, "backup_keys": [{"name": "tape"}]}
+
+    result = run_plugin("find_bypasses", teams=[team], product="vault", ca_file="none")
+
+    assert "would release infra/tape without an approval" in result.refused()
