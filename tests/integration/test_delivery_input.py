@@ -322,3 +322,10 @@ def test_an_orchestrator_cannot_deliver_an_env_file(service, orchestrator, tmp_p
     (tmp_path / "app.env").write_text("A=vo://vo.one/im/app:key")
     result = secrets_for_vm(service, "--env-file", str(tmp_path / "app.env"), **orchestrator)
     assert (result.returncode, "needs the login of a person" in result.stderr) == (2, True), result.stderr
+
+
+@pytest.mark.parametrize(("arguments", "code"), [(["--help"], 0), (["-h"], 0), ([], 1)])
+def test_run_with_secrets_prints_its_usage_and_succeeds_only_if_asked_for_it(arguments, code):
+    command = [sys.executable, ROOT / "files/delivery/run-with-secrets", *arguments]
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", check=False)
+    assert (result.returncode, "Usage: " in (result.stderr if code else result.stdout)) == (code, True)
