@@ -39,7 +39,6 @@ options:
     description: The generic names. The default is C(endpoint_failover_names).
     type: list
     elements: dict
-    default: []
   dns_servers:
     description: DNS servers of the generic names. The default is C(endpoint_failover_dns_servers).
     type: list

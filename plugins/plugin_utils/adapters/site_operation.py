@@ -21,7 +21,6 @@ type Check = Callable[[drain.Service, str], list[str]]
 
 NO_ACTIVE_NODE_MESSAGE = "No active node responds. See egi.secrets.operate.show_status."
 POLL_INTERVAL = 0.5  # seconds
-_URL = "endpoint_failover_dyndns_url"
 
 
 class CheckerSettings(TypedDict, total=False):
@@ -36,7 +35,7 @@ class SiteOptions(ClusterOptions, LoginOptions):
 
     site: str
     patience: float = 90.0  # Seconds to wait for the problems to clear.
-    generic_names: list[Entry] = option(variable="endpoint_failover_names", default=[])
+    generic_names: list[Entry] | None = None  # The default is endpoint_failover_names.
     dns_servers: list[DnsServer] = option(variable="endpoint_failover_dns_servers", default=[])
     checker_settings: CheckerSettings = option(variable="endpoint_failover_check", default={})
 
@@ -88,17 +87,19 @@ class SiteOperation[Options: SiteOptions](Operation[Options]):
             str(host["site_name"]): Location(str(host["vault_node_id"]), host.get("endpoint_address"))
             for host in self.hosts(options.members)
         }
-        aliases = generic_names.aliases(options.generic_names)
-        names = generic_names.movable_names(options.generic_names, self._dyndns_url())
+        entries, dyndns_url = self._names_and_url(options)
+        aliases, names = generic_names.aliases(entries), generic_names.movable_names(entries, dyndns_url)
         if options.site not in sites:
             raise HoldError(f"site is '{options.site}'. Set it to one of the sites {', '.join(sites)}. Nothing was changed.")
         return Layout(sites, names, aliases, options.dns_servers, float(options.checker_settings.get("view_ttl", 0)))
 
-    def _dyndns_url(self) -> str:
-        """Return the URL of the DynDNS service.
-
-        If the task sets `generic_names`, assume that the service exists and return a placeholder.
-        """
-        if "generic_names" in self._task.args:
-            return "any"
-        return str(self.variable(_URL) or "") if _URL in self.variables else ""
+    def _names_and_url(self, options: Options) -> tuple[list[Entry] | None, str | None]:
+        """Return the generic names, and the URL of their DynDNS service."""
+        if options.generic_names is not None:
+            return options.generic_names, "any"  # a task that lists names says that they can be moved
+        # Not `optional_variable`: a value that cannot be read must fail the task, or it would not wait for the names.
+        names, url = (
+            self.variable(name) if name in self.variables else None
+            for name in ("endpoint_failover_names", "endpoint_failover_dyndns_url")
+        )
+        return names, url
