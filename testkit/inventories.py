@@ -55,6 +55,8 @@ class Inventory:
         if validate := task.get("egi.secrets.validate"):
             reader = SimpleNamespace(variables=templar.available_variables)
             reader.variable = lambda name: templar.template(reader.variables[name])
+            reader.optional_variable = lambda name: templar.template(reader.variables.get(name))
+            reader.hosts = lambda: [reader.variables["hostvars"][name] for name in reader.variables["groups"]["vault"]]
             return list(findings.run(map(findings.check_named, validate["what"]), cast("Any", reader)).problems)
         templar.available_variables = {**templar.available_variables, **task["vars"]}
         return list(templar.template(task["vars"][f"__{role}_problems"]))

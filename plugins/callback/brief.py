@@ -165,7 +165,9 @@ class CallbackModule(Default):
         super().v2_playbook_on_stats(stats)
         # The first failures of a host are those that a block has rescued.
         earlier = [
-            failure for host, found in self.earlier_failures.items() for failure in found[stats.rescued.get(host, 0) :]
+            failure
+            for host, found in sorted(self.earlier_failures.items())
+            for failure in found[stats.rescued.get(host, 0) :]
         ]
         reasons = [*dict.fromkeys(map(_Failure.summary, earlier)), *(f"{each.title}\n{each.message}" for each in last)]
         concluded = self.print_conclusion()

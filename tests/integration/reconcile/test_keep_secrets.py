@@ -94,7 +94,7 @@ def test_fewer_versions_are_announced_and_wait_for_a_backup(service, lower, was_
     wanted["vos"].pop()
     login = {"jwt": service.operator_token}
 
-    plan = service.plan(wanted, **login).succeeded()["markdown"]
+    plan = service.plan(wanted, login_role="operator", **login).succeeded()["markdown"]
     assert plan == Mentions("max_versions", f"destroys all but its newest {lower or 10} versions")
 
     stopped = service.run(wanted, backup_first=True, **login).succeeded()
