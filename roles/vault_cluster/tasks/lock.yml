@@ -1,7 +1,7 @@
 ---
 # Takes the lock, or renews it. Stops the run if another run has taken the lock since. That can happen if a task on a host takes
 # longer than the lease, or if the controller was suspended. Operations renew the lock while they run: they read the registered result.
-- name: Take the lock
+- name: Take the lock  # noqa: var-naming[no-role-prefix] - the role vault_config reads the result of the checkout
   egi.secrets.run_lock:
     lease: "{{ vault_cluster_lock_lease }}"
     kept: "{{ vault_cluster_lock.version if __vault_cluster_locked else 0 }}"
