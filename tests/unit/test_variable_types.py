@@ -86,4 +86,5 @@ def test_each_playbook_checks_its_input_and_knows_its_options():
         check, *repeated = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)
         assert all(each == check for each in repeated), file.name  # --limit can skip the first play
         header = re.findall(r"(?m)^#(?: Options)? +-e (\w+)=", file.read_text())
-        assert set(header) - KNOWN.specs.keys() <= set(check.get("options", {})), file.name
+        options = {name for name in header if not name.startswith("ansible_")}  # every playbook accepts those of Ansible
+        assert options - KNOWN.specs.keys() <= set(check.get("options", {})), file.name

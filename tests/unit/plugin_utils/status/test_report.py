@@ -581,7 +581,7 @@ def test_a_changed_policy_is_a_problem() -> None:
     status = service_status(inventory(vault_config_outcome={"plan": plan, "foreign": ["policy:by-hand"]}))
     (finding,) = status.todo
     assert finding.what.startswith("The configuration differs from the inventory: update policy:personal.")
-    assert finding.runbook == "docs/runbooks/pull-request.md"
+    assert finding.runbook == "docs/runbooks/pull-request.md#show-drift"
     assert "Nothing needs doing" not in screen(status)
     assert any("policy:by-hand" in note for note in status.notes)
 
