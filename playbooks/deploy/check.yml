@@ -47,7 +47,7 @@
       become: true
       register: __reachability_platform
       any_errors_fatal: true  # if sudo fails
-      failed_when: false
+      failed_when: false  # the role reachability repeats a failed check, and then stops the run
       when: group_names | intersect(['vault', 'dns', 'dyndns']) != []
 
     - name: Check that the hosts allow this deployment, and look for private keys in the commit

@@ -29,7 +29,7 @@
         installation: true
       register: __reachability_platform
       any_errors_fatal: true  # if sudo fails
-      failed_when: false
+      failed_when: false  # the role reachability repeats a failed check, and then stops the run
 
     - name: Check that a first installation has every member
       egi.secrets.validate:
