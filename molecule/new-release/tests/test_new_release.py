@@ -21,6 +21,7 @@ from testkit.lab import backups, cloud_init
 from testkit.lab.alerts import Alerts
 from testkit.lab.checkin import WITH_ENTITLEMENTS, Checkin
 from testkit.lab.hosts import Lab, Response, Run
+from testkit.lab.operator_shell import paste
 from testkit.lab.personas import Personas
 from testkit.lab.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 from testkit.lab.user_vm import Account
@@ -73,6 +74,8 @@ POLICY = "".join(
     f'path "{path}" {{\n  capabilities = ["update"]\n}}\n'
     for path in ("pki/issue/web", "transit/encrypt/app", "transit/decrypt/app")
 )
+APPS_POLICY = 'path "apps/*" { capabilities = ["create", "read"] }\npath "DENIED" { capabilities = ["deny"] }\n'
+NO_BACKUPS = "/run/systemd/system/secrets-backup.service.d/off.conf"
 PLAINTEXT = base64.b64encode(b"encrypted before the upgrade").decode()
 INSTALL_CLIENT = ("deploy/client.yml", "-e", json.dumps({"fedcloud_client_verify_service": False}))
 
@@ -94,7 +97,7 @@ class Before:
     new_alerts: set[str] = field(default_factory=set)
 
 
-def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str = "") -> None:
+def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str = "", fails: bool = False) -> None:
     """Run a playbook of the release with its Ansible and its ansible.cfg, which selects its collection and its inventory."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON"))} | {
         "ANSIBLE_CONFIG": str(code / "ansible.cfg"),
@@ -110,7 +113,7 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
         [code / ".venv/bin/ansible-playbook", f"playbooks/{playbook}", "-e", state, *arguments],
         cwd=code, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
-    assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
+    assert bool(done.returncode) == fails, f"{playbook} of {RELEASE}:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
 
 
 def play(lab: Lab, playbook: str, *arguments: str, fails: bool | None = False) -> Run:
@@ -150,6 +153,8 @@ UPGRADE_STEPS = playbooks_of_the_changelog()
 
 def follow_the_changelog(lab: Lab) -> None:
     """Do the upgrade steps. `play` installs the release. The service has no central log host and no off-site backups."""
+    for node in lab.nodes:  # a conversion waits, so the backups must be repaired first
+        lab.ssh(node, f"rm {NO_BACKUPS} && systemctl daemon-reload")
     for playbook in UPGRADE_STEPS:
         if playbook == "site.yml":
             play(lab, playbook, "--check", "--diff")  # as docs/upgrading.md advises
@@ -165,11 +170,14 @@ def status_of(lab: Lab) -> dict:
     return json.loads(file.read_text())
 
 
+def app_token(lab: Lab) -> str:
+    login = lab.api(lab.active(), "POST", "auth/jwt/login", {"jwt": Checkin(lab).token("alice"), "role": "app"})
+    return login.body["auth"]["client_token"]
+
+
 def as_app(lab: Lab, path: str, body: object) -> dict:
     """Use the CA or the transit key."""
-    node = lab.active()
-    login = lab.api(node, "POST", "auth/jwt/login", {"jwt": Checkin(lab).token("alice"), "role": "app"})
-    response = lab.api(node, "POST", path, body, token=login.body["auth"]["client_token"])
+    response = lab.api(lab.active(), "POST", path, body, token=app_token(lab))
     assert response.status == 200, response
     return response.body["data"]
 
@@ -178,12 +186,28 @@ def as_operator(lab: Lab, name: str) -> Response:
     return lab.api(lab.active(), "POST", "auth/jwt/login", {"jwt": Checkin(lab).token(name), "role": "operator"})
 
 
-def add_own_mounts(lab: Lab, release: Path) -> None:
+def apply_own_mounts(lab: Lab, release: Path, apps_type: str, denied: str, *, fails: bool = False) -> None:
+    """Declare a CA, a transit key and the mount `apps`, in which the app may read all paths but one."""
     policies = release / "own-policies"
-    policies.mkdir()
-    (policies / "app.hcl").write_text(POLICY)
-    declare(release, "mounts", OWN_MOUNTS | {"vault_config_policy_dir": str(policies)})
-    play_release(lab, release, "operate/apply_config.yml", jwt=Checkin(lab).token("alice"))
+    policies.mkdir(exist_ok=True)
+    (policies / "app.hcl").write_text(POLICY + APPS_POLICY.replace("DENIED", denied))
+    mounts = [*OWN_MOUNTS["vault_config_mounts"], {"path": "apps", "type": apps_type}]
+    declare(release, "mounts", OWN_MOUNTS | {"vault_config_mounts": mounts, "vault_config_policy_dir": str(policies)})
+    play_release(lab, release, "operate/apply_config.yml", jwt=Checkin(lab).token("alice"), fails=fails)
+
+
+def read_a_denied_secret(lab: Lab, release: Path) -> None:
+    """2.2.0 moves a deny rule although the conversion of its mount waits for a backup. The app then reads that secret."""
+    for name in ("admin", "open"):
+        assert lab.api(lab.active(), "PUT", f"apps/{name}", SECRET, token=app_token(lab)).status == 204
+    apply_own_mounts(lab, release, "kv", "apps/admin")
+    assert read(lab, "apps/admin", app_token(lab)) is None
+
+    for node in lab.nodes:
+        off = "[Service]\nExecCondition=/bin/false\n"
+        lab.ssh(node, f"install -D -m 644 /dev/stdin {NO_BACKUPS} && systemctl daemon-reload", stdin=off)
+    apply_own_mounts(lab, release, "kv-v2", "apps/data/admin", fails=True)
+    assert read(lab, "apps/admin", app_token(lab)) == SECRET
 
 
 def remove_an_operator(lab: Lab, release: Path) -> None:
@@ -288,7 +312,7 @@ def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
 @pytest.fixture(scope="module")
 def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     """Users work with the service of the release, and an operator drains a site. Then the service is upgraded."""
-    add_own_mounts(lab, release)
+    apply_own_mounts(lab, release, "kv", "apps/other")
     ca = as_app(lab, "pki/issue/web", {"common_name": "old.lab.test"})["issuing_ca"]
     ciphertext = as_app(lab, "transit/encrypt/app", {"plaintext": PLAINTEXT})["ciphertext"]
     booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
@@ -303,7 +327,7 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     for path, token in ((own_secret, "own"), (VO_SECRET, "vo"), ("cubbyhole/job", "locker")):
         assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
     tokens["wrapped"] = lab.api(node, "GET", own_secret, token=tokens["own"], wrap="1h").body["wrap_info"]["token"]
-    backups.take(lab, "vault-iisas")
+    backups.take(lab, "vault-ifca")  # the first node takes the backups of playbooks, which would replace this one
     bookings = report(lab, node)["bookings"]
     assert len(bookings) == 1
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
@@ -319,6 +343,7 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
         ca,
         ciphertext,
     )
+    read_a_denied_secret(lab, release)
 
     lab.inventory = release / "inventories/lab"
     alerts = Alerts(lab)
@@ -394,6 +419,24 @@ def test_the_ca_and_the_transit_key_are_the_same_and_the_ca_stays_recorded(lab: 
     assert as_app(lab, "transit/decrypt/app", {"ciphertext": before.ciphertext})["plaintext"] == PLAINTEXT
     ledger = read(lab, "operations/data/ledger/key", as_operator(lab, "alice").body["auth"]["client_token"])
     assert ledger and len(ledger["data"]["fingerprints"]) == 1
+
+
+def test_the_conversion_is_finished_and_the_audit_log_shows_who_has_read_the_denied_secret(
+    lab: Lab, before: Before, tmp_path: Path
+) -> None:
+    token, steps = app_token(lab), Page("CHANGELOG.md").section("Check whether 2.2.0 has opened a secret")
+    assert (read(lab, "apps/data/open", token) or {}).get("data") == SECRET
+    assert lab.api(lab.active(), "GET", "apps/data/admin", token=token).status == 403
+
+    run = paste(lab, steps.block("ask_audit", {"2027-01-08": before.time}), tmp_path)
+
+    assert run.returncode == 0, run.output
+    reads = re.findall(r"(\w+) +read +\S+ +(\w+) +(apps/\S+)", run.output)
+    assert sorted(reads) == [
+        ("alice", "ok", "apps/admin"),
+        ("alice", "refused", "apps/admin"),
+        ("alice", "refused", "apps/data/admin"),
+    ], run.output
 
 
 @pytest.mark.usefixtures("before")
