@@ -6,6 +6,7 @@ import os
 import shutil
 import sys
 import time
+from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -89,7 +90,7 @@ class CallbackModule(Default):
         self.task_name = ""
         self.changed: list[str] = []
         self.failures: dict[str, dict[str, str]] = {}  # of the current task: message → host → its label
-        self.earlier_failures: dict[str, list[_Failure]] = {}  # by host
+        self.earlier_failures: list[tuple[str, _Failure]] = []  # with the host, in the order of the tasks
         self.unreachable: list[str] = []  # messages
         self.failed_items: dict[str, list[str]] = {}  # host → reasons
         self.messages: set[str] = set()
@@ -159,27 +160,30 @@ class CallbackModule(Default):
 
     def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
         """Print the recap as the default callback does, and then the result of the run or the reason of its failure."""
-        last = [self.failure(message, hosts) for message, hosts in self.failures.items()]
+        last = [self.failure(message, hosts) for message, hosts in self.failures_by_host()]
         self.failures = {}  # so that they are printed only once
         self.end_task()
         super().v2_playbook_on_stats(stats)
-        # The first failures of a host are those that a block has rescued.
-        earlier = [
-            failure
-            for host, found in sorted(self.earlier_failures.items())
-            for failure in found[stats.rescued.get(host, 0) :]
-        ]
+        earlier, rescued = [], Counter(stats.rescued)  # the first failures of a host are those that a block has rescued
+        for host, failure in self.earlier_failures:
+            rescued[host] -= 1
+            if rescued[host] < 0:
+                earlier.append(failure)
         reasons = [*dict.fromkeys(map(_Failure.summary, earlier)), *(f"{each.title}\n{each.message}" for each in last)]
         concluded = self.print_conclusion()
         for reason in reasons or ([] if concluded else self.unreachable):
             terminal.say(reason, "red")
-        self.earlier_failures, self.unreachable = {}, []
+        self.earlier_failures, self.unreachable = [], []
 
     def print_conclusion(self) -> bool:
         """Print what tasks have passed to `terminal.conclude`, and return whether there was something."""
         if text := self.conclusion.take():
             terminal.say(text)
         return bool(text)
+
+    def failures_by_host(self) -> list[tuple[str, dict[str, str]]]:
+        """Return the messages of the current task with their hosts, in an order that does not depend on the hosts' speed."""
+        return sorted(self.failures.items(), key=lambda found: min(found[1]))
 
     def failure(self, message: str, hosts: Mapping[str, str]) -> _Failure:
         """Return a failure of the current task. No host is listed for a run_once task."""
@@ -205,11 +209,10 @@ class CallbackModule(Default):
         self.progress("")
         if self.changed:
             terminal.say(f"changed: {self.task_name} [{', '.join(sorted(self.changed))}]", "yellow")
-        for message, hosts in self.failures.items():
+        for message, hosts in self.failures_by_host():
             failure = self.failure(message, hosts)
             terminal.say(f"{failure.title}\n{message}", "red")
-            for host in hosts:
-                self.earlier_failures.setdefault(host, []).append(failure)
+            self.earlier_failures += [(host, failure) for host in hosts]
         self.changed, self.failures, self.messages = [], {}, set()
 
     def progress(self, text: str) -> None:

@@ -76,13 +76,13 @@ def test_a_failed_run_ends_with_its_reason_and_repeats_no_long_message(play):
     long = "The cause. " + "x" * 400
     rescued = {"block": [{"fail": {"msg": "Rescued."}}], "rescue": [{"set_stats": {"data": {}}}]}
     failures = [{"name": "Step", "fail": {"msg": text}, "when": f"inventory_hostname == '{host}'"} for host, text in
-                [("a", "Short."), ("b", long)]]  # fmt: skip
+                [("b", "Short."), ("a", long)]]  # fmt: skip
 
     code, before, after = play({"all": [rescued, *failures, END]})
 
     assert (code, long in before) == (2, True)
     assert after.splitlines() == [
         "NOT FINISHED: a, b. Correct the errors above, and run this playbook again.",
-        *("FAILED: Step [a]", "Short."),
-        *("FAILED: Step [b]", "The cause.", "The whole message is above the recap."),
+        *("FAILED: Step [b]", "Short."),
+        *("FAILED: Step [a]", "The cause.", "The whole message is above the recap."),
     ]
