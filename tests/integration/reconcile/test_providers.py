@@ -111,7 +111,7 @@ def test_subjects_that_differ_only_in_case_share_a_folder_only_if_they_are_one_u
     else:
         with pytest.raises(RefusedError, match="HTTP 403"):
             other.login(second).read(path)
-    assert "differ only in upper and lower case" in PAGE.text
+    assert "`ada` and `Ada` are one user, and share a folder" in PAGE.text
 
 
 @pytest.mark.parametrize(
