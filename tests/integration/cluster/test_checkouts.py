@@ -67,7 +67,7 @@ def test_an_old_checkout_does_not_bring_back_a_removed_operator_but_a_revert_wit
     assert status == Mentions("before you follow the advice", "role:jwt/operator", "Inventory: alice applied commit")
 
     bob.pull()
-    assert bob.play(APPLY) == Mentions("no changes", "changed=0")
+    assert bob.play(APPLY) == Mentions("changed=0", "no changes")
     assert record(service)["operator"] == "bob"
     git(bob.folder, "revert", "--no-edit", "HEAD")
     assert bob.play(APPLY, 2) == Mentions("would bring back carol")

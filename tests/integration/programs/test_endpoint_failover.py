@@ -696,13 +696,21 @@ def test_a_site_that_the_service_needs_is_not_held(service: ServerBehindSites) -
 
 
 @pytest.mark.long
-def test_a_site_stays_held_until_another_site_reports_that_it_serves(service: ServerBehindSites) -> None:
+def test_a_site_stays_held_until_another_site_reports_that_it_serves(
+    service: ServerBehindSites, monkeypatch: pytest.MonkeyPatch
+) -> None:
     hold = partial(wait_for_infn, service, "site_hold")
     hold(by="bob").succeeded()
+    monkeypatch.setattr(drain_server, "FRESH", 0)  # other tests have left reports
+    eventually(lambda: "No checker reports" in wait_for_infn(service, "check_drain").refused())
 
     assert "The site stays held" in hold(state="released", verify=True).refused()
     assert "infn is held by bob" in hold(state="read", by="alice", exclusive=True).refused()
     assert list(hold(state="read", by="bob", exclusive=True).succeeded()["holds"]) == ["infn"]
+
+    monkeypatch.undo()
+    service.look(service.checker("ifca"))
+    assert hold(state="released", verify=True).succeeded()["holds"] == {}
 
 
 @pytest.mark.long
