@@ -47,9 +47,9 @@ NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "A majority of t
     "Start one of these nodes, and unseal it. Only if they are permanently lost, run "
     "`egi.secrets.operate.recover_quorum`.",
     alert_name="SecretsNoActiveNode", why_not_local=SILENCE)
-NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.INSTALL, "No node has Raft data.",
-    "For a new service, run `egi.secrets.site`. If the service had data, check that the disks are mounted, or restore a "
-    "backup.",
+NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.RESTORE, "No node has Raft data.",
+    "If the service had data, check that the disks are mounted, and restore a backup only if the data is lost. For a new "
+    "service, run `egi.secrets.site`.",
     alert_name="SecretsNoActiveNode", why_not_local=SILENCE)
 TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
     "Do not unseal any node. Use the runbook to find out which nodes have the old data, and stop their servers.",
@@ -284,7 +284,7 @@ def _new_host_findings(states: Mapping[str, NodeState], members: Mapping[str, Me
             message = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
             findings[name] = NO_MEMBER.found(message, name)
         elif not has_cluster:
-            message = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
+            message = f"{name} has no Raft data, and neither has any other node that was reached. {NOT_INSTALLED.remedy}"
             findings[name] = NOT_INSTALLED.found(message, name)
         elif not running:
             message = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."

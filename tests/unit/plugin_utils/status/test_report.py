@@ -128,13 +128,13 @@ def test_the_status_advises_replace_site_for_a_host_that_has_not_joined(change: 
     assert finding.runbook == "docs/runbooks/replace-site.md"
 
 
-def test_the_status_advises_an_installation_if_no_node_has_data() -> None:
+def test_the_status_advises_a_restore_before_an_installation_if_no_node_has_data() -> None:
     host_reports = hosts()
     for host, change in zip(host_reports, (BARE, WAITS, BARE), strict=True):
         host["state"] |= change
     findings = status_of(host_reports, None).todo
-    assert [finding.runbook for finding in findings] == ["docs/runbooks/stand-up.md"] * 3
-    assert "vault-infn has no Raft data" in findings[1].what
+    assert [finding.runbook for finding in findings] == ["docs/runbooks/restore-cluster.md"] * 3
+    assert findings[1].what == Mentions("vault-infn has no Raft data", "are mounted", "restore a backup", "new service")
     host_reports[0]["state"] |= {"running": True, "server": SEALED, "has_raft_data": True}
     findings = status_of(host_reports, None).todo
     assert [finding.runbook.rpartition("/")[2] for finding in findings] == ["replace-site.md", "unseal.md", "unseal.md"]
