@@ -29,6 +29,10 @@ def below(root, commands):
     return re.sub(r"""(?<=[\s='"])/(?=\w)""", f"{root}/", commands)
 
 
+def test_the_restore_moves_the_data_aside_with_the_tested_commands():
+    assert Page("docs/runbooks/restore-cluster.md").block("The data is in") == MOVE_ASIDE
+
+
 @pytest.fixture
 def data(tmp_path):
     """The data directory of a node without a server. It is a filesystem of its own."""
