@@ -1,9 +1,10 @@
 """The DNS and DynDNS servers of the generic names."""
 
 import json
+from base64 import b64encode
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from secrets import token_hex
+from secrets import token_bytes, token_hex
 
 import dns.exception
 import dns.flags
@@ -478,6 +479,17 @@ def test_a_new_host_secret_invalidates_the_old_one(lab: Lab) -> None:
     assert lab.play("deploy/dyndns.yml").recap("changed") == 1
     assert update(lab, "192.0.2.72", secret=old).body == "badauth"
     move(lab, "192.0.2.72")
+
+
+def test_a_tsig_key_that_the_primary_does_not_have_yet_is_reported(lab: Lab) -> None:
+    (lab.state / f"dns/update-{ZONE}.key").write_text(b64encode(token_bytes(32)).decode())
+    run = lab.play("deploy/dyndns.yml")
+    assert f"the names in {ZONE} cannot move" in run.text
+    assert f"the names in {OTHER_ZONE}" not in run.text
+
+    lab.play("deploy/dns.yml")
+    assert "cannot move" not in lab.play("deploy/dyndns.yml").text
+    move(lab, "192.0.2.73")
 
 
 def test_unit_of_an_interrupted_run_is_applied_by_the_next(lab: Lab) -> None:

@@ -14,6 +14,7 @@ import dns.exception
 import dns.message
 import dns.query
 import dns.rdatatype
+import dns.tsig
 import dns.tsigkeyring
 import dns.update
 from django.conf import settings
@@ -63,6 +64,20 @@ def set_ttl(host: Any, *, check: bool) -> bool:  # noqa: ANN401
     return True
 
 
+def key_problems(domain: Any) -> list[str]:  # noqa: ANN401
+    """Test a domain's TSIG key with an empty update. The checkers use the key only when they move a name."""
+    keyring = dns.tsigkeyring.from_text({domain.name: domain.nameserver_update_secret})
+    update = dns.update.Update(domain.name, keyring=keyring, keyalgorithm=getattr(dns.tsig, TSIG_ALGORITHM))
+    try:
+        dns.query.tcp(update, domain.nameserver_ip, timeout=dnstools.UPDATE_TIMEOUT)
+    except (OSError, EOFError, dns.exception.DNSException) as error:
+        return [
+            f"WARNING: the names in {domain.name} cannot move, because the primary DNS server has not accepted a test of "
+            f"the TSIG key ({error}). Run egi.secrets.deploy.dns, and then this playbook again."
+        ]
+    return []
+
+
 def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], list[str]]:
     """Write the declaration to the database, and return the changes and messages for the operator."""
     changed: list[str] = []
@@ -87,6 +102,7 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
             set_fields(domain, fields)
         elif set_fields(domain, fields):
             changed.append(f"settings of domain {zone['name']}")
+        notes += [] if check else key_problems(domain)  # in check mode, the primary may not have a new key yet
         for name in (host for host in zone["hosts"] if host not in declaration["aliases"]):
             label = name.removesuffix("." + zone["name"])
             host = Host.objects.filter(name=label, domain=domain).first()
