@@ -24,6 +24,7 @@
       ansible.builtin.import_role:
         name: reachability
       become: true
+      when: "'vault' in group_names"  # team_host checks its settings before it connects
 
 - name: Deploy the monitoring of team secrets
   ansible.builtin.import_playbook: parts/team_watch.yml

@@ -72,7 +72,7 @@ def test_a_recovery_refuses_a_limit_that_leaves_out_a_member(play, command):
 def test_an_audit_search_says_why_a_node_was_not_searched(play):
     _, output = play("egi.secrets.operate.ask_audit", "-e", "policy=default", "--limit", "one")
 
-    assert "Connection refused" in output.partition("TASK [Combine the results")[2], output
+    assert "Connection refused" in output.rpartition("TASK [")[2], output
 
 
 @pytest.mark.long
