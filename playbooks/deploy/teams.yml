@@ -20,11 +20,16 @@
       egi.secrets.applied_inventory:
       run_once: true
 
+    - name: Check the settings of the team hosts
+      ansible.builtin.import_role:
+        name: team_host
+        tasks_from: preflight
+      when: "'team_hosts' in group_names"
+
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability
       become: true
-      when: "'vault' in group_names"  # team_host checks its settings before it connects
 
 - name: Deploy the monitoring of team secrets
   ansible.builtin.import_playbook: parts/team_watch.yml

@@ -87,3 +87,16 @@ def test_a_limit_does_not_skip_the_first_checks(play, command, message):
     code, output = play(*f"egi.secrets.{command} --check --limit two,three".split())
 
     assert (code, message in output.rpartition("TASK [")[2]) == (2, True), output
+
+
+@pytest.mark.long
+def test_a_deployment_for_teams_names_their_only_host_if_it_is_down(play, tmp_path):
+    team = {"name": "infra", "members": [{"name": "ada", "subject": "ada@egi.eu"}]}
+    team["hosts"] = [{"name": "names", "addresses": ["192.0.2.1"]}]
+    host = {"team_secrets_teams": [team], "team_host_service": "https://vault.test:8200"}  # the nodes get no program
+    (tmp_path / "inventory/teams.yml").write_text(json.dumps({"team_hosts": {"hosts": {"names": host}}}))
+
+    code, output = play("egi.secrets.deploy.teams", "--check", "-e", "egi_secrets_require_current_inventory=false")
+
+    assert code == 4, output
+    assert "NOT REACHED: one, names." in output, output
