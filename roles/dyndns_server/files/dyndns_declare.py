@@ -13,6 +13,7 @@ import django
 import dns.exception
 import dns.message
 import dns.query
+import dns.rcode
 import dns.rdatatype
 import dns.tsig
 import dns.tsigkeyring
@@ -66,16 +67,17 @@ def set_ttl(host: Any, *, check: bool) -> bool:  # noqa: ANN401
 
 def key_problems(domain: Any) -> list[str]:  # noqa: ANN401
     """Test a domain's TSIG key with an empty update. The checkers use the key only when they move a name."""
-    keyring = dns.tsigkeyring.from_text({domain.name: domain.nameserver_update_secret})
-    update = dns.update.Update(domain.name, keyring=keyring, keyalgorithm=getattr(dns.tsig, TSIG_ALGORITHM))
     try:
-        dns.query.tcp(update, domain.nameserver_ip, timeout=dnstools.UPDATE_TIMEOUT)
-    except (OSError, EOFError, dns.exception.DNSException) as error:
-        return [
-            f"WARNING: the names in {domain.name} cannot move, because the primary DNS server has not accepted a test of "
-            f"the TSIG key ({error}). Run egi.secrets.deploy.dns, and then this playbook again."
-        ]
-    return []
+        keyring = dns.tsigkeyring.from_text({domain.name: domain.nameserver_update_secret})
+        update = dns.update.Update(domain.name, keyring=keyring, keyalgorithm=getattr(dns.tsig, TSIG_ALGORITHM))
+        result = dns.rcode.to_text(dns.query.tcp(update, domain.nameserver_ip, timeout=dnstools.UPDATE_TIMEOUT).rcode())
+    except (OSError, EOFError, ValueError, dns.exception.DNSException) as error:
+        result = str(error)
+    problem = (
+        f"WARNING: the names in {domain.name} cannot move, because a test update has failed ({result}). Check that the "
+        "primary DNS server runs, and has the key in dyndns_server_update_keys. See docs/dns.md#keys."
+    )
+    return [] if result == "NOERROR" else [problem]
 
 
 def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], list[str]]:
