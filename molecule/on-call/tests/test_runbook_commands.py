@@ -58,7 +58,7 @@ define service {
     ids=["space", "inodes", "audit-log", "filesystem", "clock", "check-in", "failover"],
 )
 def test_a_diagnostic_command_shows_what_its_page_asks_for(lab: Lab, commands: str, expected: list[str]) -> None:
-    output = paste_on(lab, NODE, commands)
+    output = paste_on(lab, lab.active(), commands)  # a node that was never active has no audit file
 
     assert [each for each in expected if each not in output] == [], output
 
