@@ -55,7 +55,8 @@ def check_host(task: Operation) -> Findings:
         service=str(task.variable("team_host_service")),
         certificates=[str(certificate.get("name", "")) for certificate in task.variable("team_host_certificates")],
     )
-    return Findings(_closed(list(hosts.setting_problems(task.variable("inventory_hostname"), settings, _teams(task)))))
+    problems = list(hosts.setting_problems(task.variable("inventory_hostname"), settings, _teams(task)))
+    return Findings(problems and [*problems, "See docs/teams.md. Nothing was changed on this host."])
 
 
 def _teams(task: Operation) -> list[declaration.Team]:

@@ -43,7 +43,7 @@ def check(name, **variables):
 def test_wrong_settings_of_a_host_are_refused(mistake, expected):
     problem, closing = check("host", **mistake).refused().splitlines()
 
-    assert (expected in problem, closing) == (True, "See docs/teams.md. Nothing was changed.")
+    assert (expected in problem, closing) == (True, "See docs/teams.md. Nothing was changed on this host.")
 
 
 def test_a_host_that_keeps_its_root_password_needs_no_readers():
