@@ -1,6 +1,6 @@
 namespace: egi  # noqa: galaxy[no-repository] - it is installed from git
 name: secrets
-version: 2.2.0  # the version of the whole project
+version: 3.0.0  # the version of the whole project
 readme: README.md
 authors: [EGI Foundation and contributors]
 description: The secret management service of the EGI Cloud

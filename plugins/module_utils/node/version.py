@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-VERSION = "2.2.0"  # must match galaxy.yml, which is not part of an installed collection
+VERSION = "3.0.0"  # must match galaxy.yml, which is not part of an installed collection
 FILE = Path("etc/egi-secrets-version")
 
 
