@@ -22,6 +22,13 @@
       egi.secrets.applied_inventory:
       run_once: true
 
+    - name: Check the monitoring host
+      ansible.builtin.import_role:
+        name: monitoring_server
+        tasks_from: preflight
+      become: true
+      when: "'monitoring' in group_names"
+
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability

@@ -74,6 +74,12 @@ def test_invalid_dyndns_settings_are_refused(refusal, variables, expected):
     assert expected in refusal("egi.secrets.deploy.dyndns", **variables)
 
 
+def test_invalid_settings_of_alertmanager_are_refused_before_the_nodes_are_changed(refusal, tmp_path):
+    (tmp_path / "team.yml").write_text("monitoring: {hosts: {vm: }}")
+    output = refusal("egi.secrets.deploy.monitoring", monitoring_server_smtp="localhost")
+    assert "Set it to a host with its port" in output
+
+
 def test_a_root_password_without_readers_is_refused(refusal):
     output = refusal("egi.secrets.deploy.teams", "--limit", "vm", team_secrets_teams=[TEAM | {"root_readers": []}])
     assert "Nobody could read the new root password" in output

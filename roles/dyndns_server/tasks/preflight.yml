@@ -2,6 +2,7 @@
   egi.secrets.validate:
     what: [dns.dyndns]
     note: Nothing was changed.
+  any_errors_fatal: true
 
 # The next task has no_log, which would hide why the key cannot be read.
 - name: Read the private key
@@ -26,6 +27,7 @@
     that: __dyndns_server_checked.problems | length == 0
     fail_msg: "{{ __dyndns_server_checked.problems | join(' ') }} Nothing was changed."
     quiet: true
+  any_errors_fatal: true
 
 - name: Check that the host is supported, or continue without it if it is down
   ansible.builtin.import_role:
