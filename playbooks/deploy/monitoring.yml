@@ -12,6 +12,7 @@
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns', 'monitoring') }}"
   strategy: linear
   gather_facts: false
+  max_fail_percentage: 0
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:

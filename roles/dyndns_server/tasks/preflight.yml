@@ -9,6 +9,7 @@
   ansible.builtin.assert:
     that: __dyndns_server_key | length > 0
     quiet: true
+  any_errors_fatal: true
 
 - name: Read the certificate and the key
   egi.secrets.tls_files:

@@ -3,7 +3,6 @@
   egi.secrets.validate:
     what: [monitoring.prometheus, monitoring.alertmanager]
     note: Nothing was changed.
-  any_errors_fatal: true
 
 - name: Check that the host is supported, or continue without it if it is down
   ansible.builtin.import_role:
