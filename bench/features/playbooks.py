@@ -43,7 +43,6 @@ def users_and_backups(watch: Stopwatch) -> None:
     watch.play("take_backup")
     watch.shell("vm", "fedcloud secret delete --recursive app --force", inputs.login(watch), user="ada")
     watch.play("restore_secrets", "-e", f"folder=users/{watch.checkin.people['ada']}")
-    watch.play("rehearse_restore")
     for playbook in ("block_user", "unblock_user", "remove_user"):
         watch.play(playbook, "-e", f"person={person}")
     watch.lab.ssh(USER_DNS, "user-dns-dump")
@@ -63,7 +62,7 @@ def sites(watch: Stopwatch) -> None:
 
 
 def keys(watch: Stopwatch) -> None:
-    """Time the playbooks for keys, certificates and root tokens."""
+    """Time the playbooks for keys, certificates and root tokens, and a rehearsal with the new shares."""
     watch.play("rotate_encryption_key")
     watch.lab.play("lab/certificates.yml", "-e", "only=vault")
     watch.play("rotate_tls")
@@ -71,6 +70,7 @@ def keys(watch: Stopwatch) -> None:
     watch.play("generate_root", "-e", "operator=alice")
     watch.play("discard_root")
     watch.play("rekey", "-e", "vault_cluster_rekey_anew=true")
+    watch.play("rehearse_restore")  # until then, the status warns of the new shares
 
 
 def restarts(watch: Stopwatch) -> None:
